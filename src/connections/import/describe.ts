@@ -1,4 +1,5 @@
 // What is shown of a candidate. Nothing here returns a secret or the value of a variable.
+import type { Server } from "../../core/contract/server";
 import { type Text, text } from "../../core/text";
 import { describeIgnored } from "../../systems/kit/connection-string/connection-builder";
 import type { Candidate } from "./candidate";
@@ -37,10 +38,12 @@ export function isLocal(candidate: Candidate): boolean {
 }
 
 /** Equal for the candidates of one server. */
-export function identifyServer({ system, resolved }: Candidate): string {
-  const { host = "", port } = system.servers?.(resolved)[0] ?? {};
-  return `${system.id} ${host.replace(/^(127\.0\.0\.1|\[?::1\]?)$/, "localhost")} ${port}`;
-}
+export const identifyServer = ({ system, resolved }: Candidate): string =>
+  `${system.id} ${formatServer(system.servers?.(resolved)[0] ?? {})}`;
+
+/** Equal for all spellings of this machine. */
+export const formatServer = ({ host = "", port }: Partial<Server>): string =>
+  `${host.toLowerCase().replace(/^(127\.0\.0\.1|\[?::1\]?)$/, "localhost")} ${port}`;
 
 export const formatTarget = (candidate: Candidate): string => mainAddresses(candidate).join(", ");
 

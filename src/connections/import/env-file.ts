@@ -1,10 +1,10 @@
-import { dirname } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { REDIS_OPTIONS } from "./build-connection";
 import type { ImportContext, Properties } from "./context";
 import { fromGroup, type Group } from "./env-group";
 import { loadVariables } from "./env-variables";
 import { findKnown, hasWebInterface, KNOWN, type SystemId } from "./known-systems";
-import { isTemplate } from "./origin";
+import { CLIENT_VARIANTS, isTemplate, parseVariant } from "./origin";
 import { SPRING_CLIENTS } from "./spring/clients";
 import { SpringConfig } from "./spring/config";
 
@@ -20,10 +20,24 @@ export async function importEnvFile(file: string, context: ImportContext): Promi
   const variables = await loadVariables(file, context);
   // A template is expected to have placeholders.
   const options = { isGuess: isTemplate(file) };
-  for (const { system, group } of findGroups(variables))
+  for (const { system, group } of [...findGroups(variables), ...(await findMovedGroups(file, variables, context))])
     await context.section({ file, section: group.name }, () => [fromGroup(context, system, group)], options);
   const config = new SpringConfig([normalize(variables)], dirname(file), context.env);
   for (const read of SPRING_CLIENTS) await context.section({ file }, () => read(config, context), options);
+}
+
+/** The servers of `.env` for which a file such as `.env.local` sets only another port. */
+async function findMovedGroups(file: string, variables: Properties, context: ImportContext): Promise<FoundGroup[]> {
+  const [, ...words] = basename(file).split(".");
+  if (words[0] !== "env" || isTemplate(file) || !CLIENT_VARIANTS.includes(parseVariant(file))) return [];
+  const inherited: [string, string][] = [];
+  for (let length = 1; length < words.length; length++)
+    for (const entry of await loadVariables(join(dirname(file), `.${words.slice(0, length).join(".")}`), context))
+      inherited.push(entry);
+  const own = normalize(variables);
+  return [...findGroups(new Map([...inherited, ...variables]))].filter(
+    ({ group: { name, prefix } }) => !own.has(name) && own.has(`${prefix}PORT`) && /HOST(NAME)?$/.test(name),
+  );
 }
 
 /** Leaves out what is not set. Laravel writes REDIS_PASSWORD=null. */

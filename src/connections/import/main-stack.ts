@@ -7,7 +7,7 @@ import { groupBy } from "../../core/collections/group-by";
 import { type Candidate, identity } from "./candidate";
 import type { Unpublished } from "./compose/unpublished";
 import { identifyServer, isLocal, localUses } from "./describe";
-import { belongsTo, type Origin, rankPurpose, sharesLogin, stackFolder } from "./origin";
+import { belongsTo, CLIENT_VARIANTS, type Origin, rankPurpose, sharesLogin, stackFolder } from "./origin";
 import { isInside } from "./read-file";
 
 /** A candidate with one of its sources. */
@@ -69,7 +69,7 @@ export function chooseMainStack<P extends Problem>(
 function rank(origin: Origin): readonly number[] {
   const { container, variant, scope, isTemplate } = origin;
   // Compose starts the file of the usual name, while an application's development settings override its usual ones.
-  const variants = container ? ["dev", ""] : ["", "dev"];
+  const variants = container ? ["dev", ""] : CLIENT_VARIANTS;
   const depths = [scope, stackFolder(origin)].map((folder) => folder.split(sep).length);
   return [!container?.neighbors, isTemplate, ...depths, -variants.indexOf(variant), !!container?.isOptional].map(
     Number,

@@ -18,6 +18,10 @@ const ORDER = Object.keys(PURPOSES) as readonly Purpose[];
 const TEMPLATE = /^(example|sample|template|tmpl|tpl|dist|defaults?)$/;
 const FORMAT = /^(docker|compose|override|env|application|bootstrap|appsettings|config|ya?ml|properties|json)$/;
 const DEVELOPMENT = /^(dev|develop|development|local)$/;
+/** The words by which the name of a file can differ from one that it overrides, besides those of templates and development. */
+const OVERRIDE = /^(docker|override|ya?ml|properties)$/;
+/** The variants for a developer's machine, each of which overrides those before it: .env, .env.local, .env.development.local. */
+export const CLIENT_VARIANTS: readonly string[] = ["", "dev", "dev.dev"];
 /** Folders whose files serve the folder above them. */
 const SUPPORT_FOLDER =
   /^[._]?((docker|compose|deploy|infra).*|dev(container|ops|env|elopment)?|local|ops|scripts?|build|conf(igs?)?|etc|envs?|resources)$/i;
@@ -55,6 +59,27 @@ export function findScope(folder: string, root = folder): string {
   return end < 0 ? folder : join(root, ...parts.slice(0, end));
 }
 
+/** Equal for a variable, service or Spring setting in the files of one folder that override each other. */
+function identifySetting({ file, section = "" }: Source): string {
+  const name = splitRealName(file).filter((word) => !DEVELOPMENT.test(word) && !OVERRIDE.test(word));
+  const isDevelopmentProfile = splitName(section).every((word) => DEVELOPMENT.test(word));
+  return `${name.sort().join(".")}#${isDevelopmentProfile ? "" : section}`;
+}
+
+/** Whether one of two sources overrides the other, as `.env` does with `.env.example`, and `.env.local` with both. */
+export function isSameSetting(origin: Origin, other: Source): boolean {
+  const folder = dirname(other.file);
+  const isSameApplication = folder === dirname(origin.file) || findScope(folder, origin.scope) === origin.scope;
+  return isSameApplication && identifySetting(origin) === identifySetting(other);
+}
+
+/** Whether an application takes a setting from the first source and not from the second. */
+export function overrides(origin: Origin, other: Origin): boolean {
+  if (!isSameSetting(origin, other)) return false;
+  if (origin.isTemplate !== other.isTemplate) return other.isTemplate;
+  return !origin.container && CLIENT_VARIANTS.indexOf(origin.variant) > CLIENT_VARIANTS.indexOf(other.variant);
+}
+
 /** @param realFiles `identifyRealFile` of the project's files that are not templates */
 export function locate(source: Source, root: string | undefined, realFiles: ReadonlySet<string>): Origin {
   const file = source.container?.stack ?? source.file;
@@ -90,7 +115,7 @@ export const belongsTo = (client: Origin, server: Origin): boolean =>
 /** Whether a client's login is meant for this stack. One such as `.env.customer` may be for another server of that name. */
 export const knowsLogin = (client: Origin, server: Origin): boolean =>
   server.container?.envFiles.includes(client.file) ||
-  (belongsTo(client, server) && ["", "dev", server.variant].includes(client.variant));
+  (belongsTo(client, server) && [...CLIENT_VARIANTS, server.variant].includes(client.variant));
 
 export const withStacks = (origin: Origin, containers: readonly Origin[]): Origin =>
   origin.container

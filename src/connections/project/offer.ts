@@ -1,11 +1,13 @@
 // Decides what the sidebar offers. The servers of the project's files are paired with those that the user has accepted.
 // A server without a partner is new, and one that differs from its partner updates that connection.
 import { same } from "../../core/collections/same";
-import type { Connection, System } from "../../core/contract/system";
+import type { Connection, System, Values } from "../../core/contract/system";
 import { type Candidate, isSameAs } from "../import/candidate";
 import type { Unpublished } from "../import/compose/unpublished";
+import { isSameSetting, overrides } from "../import/origin";
 import { preselect } from "../import/preselect";
 import type { ScanResult } from "../import/scan";
+import { sharesServer } from "../import/shares-server";
 import { pickRouteFields } from "../secret-keys";
 import type { AcceptedServer, StoredProject } from "../stored";
 
@@ -34,23 +36,35 @@ export interface SecretStore {
   set(system: System, connection: Connection, field: string, secret: string | undefined): Promise<void>;
 }
 
-/** @param connections those of all profiles */
+/**
+ * @param connections those of all profiles
+ * @param production those of them whose profile is marked as production
+ */
 export async function planOffer(
   { candidates, skipped }: ScanResult,
   project: StoredProject,
   connections: readonly Connection[],
   secrets: SecretStore,
+  production: readonly Connection[] = [],
 ): Promise<ProjectOffer> {
   // Behind SSH or a proxy, `localhost` is another machine.
   const direct = connections.filter(({ values }) => !pickRouteFields(values));
   const missing = preselect(candidates, direct);
+  const unclaimed = preselect(candidates, direct.filter(isOfOtherProfile));
   const all = preselect(candidates, []);
+  // The project's profile may name another database or login, and must still not get around these.
+  const readOnly = connections.filter(({ profile }) => project.profile?.access === "edit" && profile.access !== "edit");
+  const isIn = (some: readonly Connection[], candidate: Candidate) =>
+    some.some((one) => isOfOtherProfile(one) && sharesServer(candidate, one, project.profile as Values | undefined));
   const partners = pairServers(all, project.accepted);
   const servers: OfferedServer[] = [];
   for (const candidate of all) {
     const { system, values } = candidate;
     const accepted = partners.get(candidate);
     const replaces = accepted && findConnection(direct, system, accepted);
+    const keepsServer = replaces && system.endpoint(replaces.values) === system.endpoint(candidate.resolved);
+    if (isIn(production, candidate)) continue;
+    if (!keepsServer && (!unclaimed.includes(candidate) || isIn(readOnly, candidate))) continue;
     const hasChanged = !same(accepted?.values, values);
     const isOffered = replaces
       ? hasChanged ||
@@ -65,6 +79,8 @@ export async function planOffer(
   const isWanted = ({ key }: { readonly key: string }) => !project.dismissed.includes(key);
   return { servers: servers.filter(isWanted), unpublished: unpublished.filter(isWanted) };
 }
+
+const isOfOtherProfile = ({ isOfProject }: Connection): boolean => !isOfProject;
 
 export const toAcceptedServer = ({ system, resolved, sources, values, secrets }: Candidate): AcceptedServer => ({
   system: system.id,
@@ -98,29 +114,56 @@ const findConnection = (
 ): Connection | undefined =>
   connections.find((one) => one.isOfProject && one.system === system.id && system.endpoint(one.values) === endpoint);
 
-type Likeness = (one: AcceptedServer, other: AcceptedServer) => boolean;
+type Likeness = (before: AcceptedServer, now: Candidate) => boolean;
 
-const sharesSource: Likeness = (one, other) => one.sources.some((source) => other.sources.includes(source));
-const sharesEndpoint: Likeness = (one, other) => one.endpoint === other.endpoint;
-const sharesBoth: Likeness = (one, other) => sharesSource(one, other) && sharesEndpoint(one, other);
+const sharesSource: Likeness = (before, now) =>
+  toAcceptedServer(now).sources.some((source) => before.sources.includes(source));
+const sharesEndpoint: Likeness = (before, now) => before.endpoint === toAcceptedServer(now).endpoint;
+const sharesSetting: Likeness = (before, now) =>
+  before.sources.some((source) => {
+    const at = source.lastIndexOf("#");
+    return now.sources.some((one) => isSameSetting(one, { file: source.slice(0, at), section: source.slice(at + 1) }));
+  });
 
-/** A service keeps its partner if its port changes, or else if it or its file is renamed. */
+/** The best match comes first. */
+const MATCHES: readonly (readonly Likeness[])[] = [
+  [sharesSource, sharesEndpoint],
+  [sharesSource],
+  [sharesSetting, sharesEndpoint],
+  [sharesSetting],
+  [sharesEndpoint],
+];
+
+/**
+ * A service keeps its partner if its port changes, also in a file that overrides its own, or else if it or its file is
+ * renamed. Of several files that it overrides, it continues the one that was accepted last.
+ */
 function pairServers(
   candidates: readonly Candidate[],
   accepted: readonly AcceptedServer[],
 ): ReadonlyMap<Candidate, AcceptedServer> {
   const partners = new Map<Candidate, AcceptedServer>();
   const free = new Set(accepted);
-  for (const isAlike of [sharesBoth, sharesSource, sharesEndpoint]) {
+  for (const match of MATCHES) {
     for (const candidate of candidates.filter((one) => !partners.has(one))) {
-      const now = toAcceptedServer(candidate);
-      const partner = [...free].find((before) => before.system === now.system && isAlike(before, now));
+      const now = dropOverriddenSources(candidate, candidates);
+      const alike = [...free].filter(
+        (before) => before.system === now.system.id && match.every((isAlike) => isAlike(before, now)),
+      );
+      const partner = alike.find(({ sources }) => same(sources, alike.at(-1)?.sources));
       if (!partner) continue;
       partners.set(candidate, partner);
       free.delete(partner);
     }
   }
   return partners;
+}
+
+/** An overridden file may name the same port for another variable, which must not make that variable's server a partner. */
+function dropOverriddenSources(candidate: Candidate, all: readonly Candidate[]): Candidate {
+  const others = all.flatMap((one) => (one !== candidate && one.system === candidate.system ? one.sources : []));
+  const sources = candidate.sources.filter((source) => !others.some((other) => overrides(other, source)));
+  return { ...candidate, sources };
 }
 
 /** Whether the files have another password for a login that the user has left as it was. */

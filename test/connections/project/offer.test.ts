@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { basename, join } from "node:path";
+import { join } from "node:path";
 import { checkProfiles } from "../../../src/connections/profile-check";
 import { acceptOffer } from "../../../src/connections/project/accept-offer";
 import { forgetRefusals, planOffer } from "../../../src/connections/project/offer";
@@ -14,6 +14,11 @@ import { importProject } from "../import/project";
 
 const ENV = { MINE: "from-a-variable" };
 
+/** The services of a Compose file, or the content of each file. */
+type Files = string | Readonly<Record<string, string>>;
+
+const dotenv = (port: number | string, name = "REDIS_URL"): string => `${name}=redis://localhost:${port}\n`;
+const spring = (port: number): string => `spring:\n  data:\n    redis: { host: localhost, port: ${port} }\n`;
 const service = (name: string, port: number, password?: string): string =>
   `  ${name}: { image: redis, ports: ["${port}:6379"]${password ? `, command: redis-server --requirepass ${password}` : ""} }\n`;
 
@@ -35,7 +40,7 @@ describe("the offer of a project's servers", () => {
   after(() => rmSync(folder, { recursive: true }));
 
   /** A window on a folder named “shop”. @param own the connections of the user's settings */
-  function openWindow(own: readonly object[] = [], state = { json: "{}" }) {
+  function openWindow(own: readonly object[] = [], state = { json: "{}" }, ownFields: object = {}) {
     const store = new ProjectStore({
       get: () => JSON.parse(state.json),
       update: async (_key, value) => {
@@ -47,20 +52,22 @@ describe("the offer of a project's servers", () => {
       checkProfiles(
         [
           { origin: "project", value: store.state.profile && [store.state.profile] },
-          { origin: "user", value: [{ name: "own", connections: own }] },
+          { origin: "user", value: [{ name: "own", ...ownFields, connections: own }] },
         ],
         systems,
         ENV,
       ).profiles;
     const list = () => listProfiles().flatMap(({ connections }) => connections);
-    const offer = async (services: string) => {
-      const found = await importProject({ "compose.yml": `services:\n${services}` });
+    const offer = async (files: Files) => {
+      const found = await importProject(typeof files === "string" ? { "compose.yml": `services:\n${files}` } : files);
       // Each scan has another scratch folder.
+      const move = (path: string) => path.replace(found.root, folder);
       const candidates = found.candidates.map((one) => ({
         ...one,
-        sources: one.sources.map((source) => ({ ...source, file: basename(source.file) })),
+        sources: one.sources.map((source) => ({ ...source, file: move(source.file), scope: move(source.scope) })),
       }));
-      return (await planOffer({ candidates, skipped: [] }, store.state, list(), secrets)).servers;
+      const production = listProfiles().flatMap((profile) => (profile.production ? profile.connections : []));
+      return (await planOffer({ candidates, skipped: [] }, store.state, list(), secrets, production)).servers;
     };
     return {
       store,
@@ -69,8 +76,8 @@ describe("the offer of a project's servers", () => {
       list,
       listProfiles,
       offer,
-      async accept(services: string) {
-        const { profile, accepted } = await acceptOffer(await offer(services), store.state, "shop", secrets, ENV);
+      async accept(files: Files) {
+        const { profile, accepted } = await acceptOffer(await offer(files), store.state, "shop", secrets, ENV);
         await store.update({ profile, accepted });
       },
       edit: (...connections: object[]) => store.saveProfile({ ...store.state.profile, connections }),
@@ -184,6 +191,96 @@ describe("the offer of a project's servers", () => {
     assert.deepEqual(await window.offer(service("cache", 6380, "pw-one")), []);
     await window.accept(service("cache", 6381, "pw-one"));
     assert.deepEqual(await window.logins(), ["localhost:7000", "localhost:6381 pw-one"]);
+  });
+
+  describe("a server that another profile has", () => {
+    const FORWARDED = { system: "redis", url: "redis://127.0.0.1:16379" };
+
+    /** The offers after the project's connection has moved to the target, and after the target was added beside it. */
+    async function countOffers(own: object, project: object, target: string, connection: object = FORWARDED) {
+      const window = openWindow([connection], undefined, own);
+      await window.accept({ ".env": dotenv(6379) });
+      await window.store.saveProfile({ ...window.store.state.profile, ...project });
+      const changes = [dotenv(target), dotenv(6379) + dotenv(target, "JOBS_URL")];
+      return Promise.all(changes.map(async (content) => (await window.offer({ ".env": content })).length));
+    }
+
+    const [EDIT, OBSERVE, PRODUCTION] = [{ access: "edit" }, { access: "observe" }, { production: true }];
+
+    for (const [title, own, project, target, offers] of [
+      ["is left out if that is a read-only production profile", { ...OBSERVE, ...PRODUCTION }, EDIT, "16379", 0],
+      ["is left out if that allows edits too", EDIT, EDIT, "16379", 0],
+      ["is left out with another database, if it would become editable", OBSERVE, EDIT, "16379/2", 0],
+      ["is left out with another database, if it is production", { ...EDIT, ...PRODUCTION }, OBSERVE, "16379/2", 0],
+      ["is offered with another database, if both profiles are read-only", OBSERVE, OBSERVE, "16379/2", 1],
+      ["does not hide the one at the next port", PRODUCTION, EDIT, "16380", 1],
+    ] as const)
+      it(title, async () => assert.deepEqual(await countOffers(own, project, target), [offers, offers]));
+
+    it("is another one behind SSH", async () => {
+      assert.deepEqual(await countOffers(PRODUCTION, EDIT, "16379", { ...FORWARDED, ssh: "bastion" }), [1, 1]);
+    });
+
+    it("gets the files' new password if the project had it first, unless it is production", async () => {
+      const first = openWindow();
+      await first.accept(service("cache", 6380, "pw-one"));
+      const offer = (own: object) => openWindow([LOCAL], first.state, own).offer(service("cache", 6380, "pw-two"));
+      assert.deepEqual([(await offer(OBSERVE)).length, (await offer(PRODUCTION)).length], [1, 0]);
+    });
+  });
+
+  describe("a file that overrides another", () => {
+    const compose = (port: number) => `services:\n${service("cache", port)}`;
+    const RESOURCES = "src/main/resources/application";
+    const OVERRIDE = 'services:\n  cache:\n    ports: !override ["6380:6379"]\n';
+    const PROFILE = `---\n${spring(6380)}  config.activate.on-profile: dev\n`;
+
+    for (const [base, content, override, changed] of [
+      [".env.example", dotenv(6379), ".env", dotenv(6380)],
+      [".env", dotenv(6379), ".env.local", dotenv(6380)],
+      [".env.example", dotenv(6379), ".env.local", dotenv(6380)],
+      [".env.development", dotenv(6379), ".env.development.local", dotenv(6380)],
+      [".env", "REDIS_HOST=localhost\nREDIS_PORT=6379\n", ".env.development", "REDIS_PORT=6380\n"],
+      ["compose.yml", compose(6379), "compose.override.yml", OVERRIDE],
+      ["docker-compose.example.yml", compose(6379), "docker-compose.yml", compose(6380)],
+      ["docker/compose.dev.yml", compose(6379), "compose.yaml", compose(6380)],
+      [`${RESOURCES}.yml`, spring(6379), `${RESOURCES}-local.yml`, spring(6380)],
+      [`${RESOURCES}.yml`, spring(6379), `${RESOURCES}.properties`, "spring.data.redis.port=6380\n"],
+      [`${RESOURCES}.yml`, spring(6379), `${RESOURCES}.yml`, spring(6379) + PROFILE],
+    ] as const)
+      it(`continues its server, until it is removed: ${override} after ${base}`, async () => {
+        const window = openWindow();
+        await window.accept({ [base]: content });
+        await window.accept({ [base]: content, [override]: changed });
+        assert.deepEqual(await window.logins(), ["localhost:6380"]);
+        await window.accept({ [base]: content });
+        assert.deepEqual(await window.logins(), ["localhost:6379"]);
+      });
+
+    for (const [base, copy] of [
+      [".env.example", ".env"],
+      [".env", ".env.local"],
+    ] as const)
+      it(`continues each variable after ${base} was copied, also if one takes the other's port`, async () => {
+        const window = openWindow();
+        const content = dotenv(6379) + dotenv(6380, "JOBS_URL");
+        await window.accept({ [base]: content });
+        assert.deepEqual(await window.offer({ [base]: content, [copy]: content }), []);
+        await window.accept({ [base]: content, [copy]: dotenv(6379, "JOBS_URL") + dotenv(6381) });
+        assert.deepEqual(await window.logins(), ["localhost:6381", "localhost:6379"]);
+      });
+
+    for (const [title, files] of [
+      ["variable", { ".env": dotenv(6379), ".env.local": dotenv(6380, "JOBS_URL") }],
+      ["application", { "billing/.env": dotenv(6380) }],
+      ["purpose", { ".env.production": dotenv(6380) }],
+    ] as const)
+      it(`is not one for another ${title}`, async () => {
+        const window = openWindow();
+        await window.accept({ ".env": dotenv(6379) });
+        await window.accept(files);
+        assert.deepEqual(await window.logins(), ["localhost:6379", "localhost:6380"]);
+      });
   });
 
   it("stays dismissed until the address changes", async () => {

@@ -3,6 +3,7 @@ import { type Candidate, isSameAs } from "../../../connections/import/candidate"
 import type { Source } from "../../../connections/import/context";
 import { formatTarget, localUses, remarks } from "../../../connections/import/describe";
 import { preselect } from "../../../connections/import/preselect";
+import { sharesServer } from "../../../connections/import/shares-server";
 import type { Profile } from "../../../connections/profile";
 import { shown } from "../../../core/bytes";
 import { escapeMarkup } from "../../escape-markup";
@@ -33,7 +34,9 @@ export function pickCandidates(
   pick.items = candidates.map((candidate) => buildItem(candidate, profiles));
   const existing = profiles.flatMap(({ connections }) => connections);
   const selected = workspace.isTrusted ? preselect(candidates, existing) : [];
-  pick.selectedItems = pick.items.filter(({ candidate }) => selected.includes(candidate));
+  pick.selectedItems = pick.items.filter(
+    ({ candidate }) => selected.includes(candidate) && !findOwner(candidate, profiles),
+  );
   return new Promise<readonly Candidate[] | "chooseFile" | undefined>((resolve) => {
     pick.onDidAccept(() => {
       const items = pick.selectedItems.length ? pick.selectedItems : pick.activeItems;
@@ -49,8 +52,14 @@ export function pickCandidates(
   }).finally(() => pick.dispose());
 }
 
+/** The profile that has this connection. One for production also has the server's other databases and logins. */
+const findOwner = (candidate: Candidate, profiles: readonly Profile[]): Profile | undefined =>
+  profiles.find(({ connections, production }) =>
+    connections.some((one) => isSameAs(candidate, one) || (production && sharesServer(candidate, one))),
+  );
+
 function buildItem(candidate: Candidate, profiles: readonly Profile[]): Item {
-  const owner = profiles.find(({ connections }) => connections.some((connection) => isSameAs(candidate, connection)));
+  const owner = findOwner(candidate, profiles);
   const uses = localUses(candidate);
   const sentences = [
     ...(owner ? [l10n.t("Already in the profile “{0}”.", owner.name)] : []),

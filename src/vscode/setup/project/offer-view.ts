@@ -113,9 +113,10 @@ export class OfferView implements Disposable {
 
   /** Shows the current offer, and returns what was skipped and has no row in it. */
   private async plan(): Promise<readonly Skipped[]> {
-    const { project, observer, secrets } = this.services;
+    const { project, observer, profiles, secrets } = this.services;
     const found = await this.files.read();
-    await this.show(await planOffer(found, project.state, observer.connections(), secrets));
+    const production = profiles.all.flatMap((profile) => (profile.production ? profile.connections : []));
+    await this.show(await planOffer(found, project.state, observer.connections(), secrets, production));
     return found.skipped.filter(({ unpublished }) => !unpublished);
   }
 
