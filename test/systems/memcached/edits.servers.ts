@@ -6,14 +6,16 @@ import { memcached as memcachedServer, stored, tellMemcached } from "../../../de
 import { type OwnNeighbour, startOwn } from "../../../dev/servers/neighbours/neighbour";
 import { child, root } from "../../../src/core/address";
 import { SentLog } from "../../../src/core/contract/sent";
+import { ServerChanged } from "../../../src/core/edits/server-changed";
+import type { Failure } from "../../../src/core/failure";
 import { namespaceAt } from "../../../src/systems/kit/names/name-address";
 import { memcached } from "../../../src/systems/memcached/system";
-import { FaultProxy } from "../../faults/proxy";
 import { CutProxy } from "../../support/cut-proxy";
 import { assertDeletionReport } from "../../support/deletion-report";
 import { planned, SessionEditor, told } from "../../support/editor";
 import { eventually } from "../../support/eventually";
 import { NEVER, openSystem, say, using } from "../../support/session";
+import { Tunnel } from "../../support/tunnel";
 
 const ROOT = root("p", "memcached");
 const MONTH = 30 * 86_400;
@@ -202,8 +204,8 @@ describe("edits of a real Memcached", () => {
   });
 
   it("ends with a timeout if the server stops responding", async () => {
-    const proxy = await new FaultProxy(server.port).start();
-    let timeout = 10_000;
+    const proxy = await new Tunnel(server.port).start();
+    let timeout = 60_000;
     await using(
       openSystem(
         memcached,
@@ -212,15 +214,56 @@ describe("edits of a real Memcached", () => {
         { access: "edit", timeout: () => timeout },
       ),
       async (session) => {
-        const plan = await new SessionEditor(session).plan("setKey", ROOT, { name: "mute", value: Buffer.from("x") });
-        proxy.set("mute");
-        timeout = 100;
+        const plan = () => new SessionEditor(session).plan("setKey", ROOT, { name: "mute", value: Buffer.from("x") });
+        const [written, unsent] = [await plan(), await plan()];
+        // The server still tells its identity, and no request after that is answered.
+        proxy.rewrite = (response) => {
+          timeout = 100;
+          proxy.onRequest = () => new Promise(() => {});
+          return response;
+        };
         await assert.rejects(
-          plan.apply(() => {}, NEVER),
+          written.apply(() => {}, NEVER),
           { code: "timeout", unconfirmed: true },
+        );
+        await assert.rejects(
+          unsent.apply(() => {}, NEVER),
+          (error: Failure) => error.code === "timeout" && !error.unconfirmed,
         );
       },
     ).finally(() => proxy.stop());
+  });
+
+  it("applies a plan to its own server at any later second, and to no other at the same port", async () => {
+    const other = await startOwn(memcachedServer);
+    const tunnel = await new Tunnel(server.port).start();
+    const values = { server: `127.0.0.1:${tunnel.port}` };
+    await using(openSystem(memcached, "memcached", values, { access: "edit" }), async (session) => {
+      for (const { port } of [server, other]) await tellMemcached(port, stored("shared", "x"));
+      const plan = () => new SessionEditor(session).plan("delete", at("shared"), {});
+      const [misled, restarted, own] = [await plan(), await plan(), await plan()];
+      tunnel.target = other.port;
+      await assert.rejects(
+        misled.apply(() => {}, NEVER),
+        ServerChanged,
+      );
+      assert.match(await tellMemcached(other.port, ["get shared"]), /^VALUE/);
+
+      // In a container, the next server has the same process ID.
+      tunnel.target = server.port;
+      tunnel.rewrite = (response) => response.replace("STAT uptime ", "STAT uptime 1");
+      await assert.rejects(
+        restarted.apply(() => {}, NEVER),
+        ServerChanged,
+      );
+
+      tunnel.rewrite = (response) => response;
+      const readUptime = async () => /uptime (\d+)/.exec(await tell("stats"))?.[1];
+      const before = await readUptime();
+      await eventually("the next second", readUptime, (now) => now !== before);
+      await own.apply(() => {}, NEVER);
+      assert.doesNotMatch(await tell("get shared"), /VALUE/);
+    }).finally(() => Promise.all([tunnel.stop(), other.stop()]));
   });
 
   it("reports a deletion by pattern correctly wherever the connection is cut", async () => {

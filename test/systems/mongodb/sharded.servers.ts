@@ -4,8 +4,10 @@ import assert from "node:assert/strict";
 import { startMongos, tellMongodb } from "../../../dev/servers/neighbours/mongodb";
 import { type OwnNeighbour, startOwn } from "../../../dev/servers/neighbours/neighbour";
 import { type Address, child, root } from "../../../src/core/address";
+import { ServerChanged } from "../../../src/core/edits/server-changed";
 import { told } from "../../support/editor";
 import { NEVER, say } from "../../support/session";
+import { Tunnel } from "../../support/tunnel";
 import { describeMongodb, startNamedSet } from "./own-server";
 import { judgeMongodbPaging } from "./paging";
 import { listAll, readJson, searchAll } from "./reading";
@@ -47,6 +49,26 @@ describeMongodb("edits on a sharded MongoDB", () => {
   const add = (_id: number, tenant: string) =>
     tellMongodb(port, "shop", { insert: "items", documents: [{ _id, tenant }] });
   const stored = (id: number) => pymongo(port, `list(db.items.find({"_id": ${id}}, {"_id": 0}).sort("tenant"))`);
+
+  it("applies a plan at another router of its cluster, but not at a shard", async () => {
+    const [config = assert.fail(), shard = assert.fail()] = servers;
+    const second = await startOwn({
+      id: "mongodb",
+      start: (place) => startMongos(place, `first/127.0.0.1:${config.port}`),
+    });
+    const tunnel = await new Tunnel(port).start();
+    try {
+      const editor = await open(tunnel.port, "directConnection=true");
+      const [misled, own] = [await editor.insert("routed", "{}"), await editor.insert("routed", "{}")];
+      assert.ok(own.server);
+      tunnel.target = shard.port;
+      await assert.rejects(apply(misled), ServerChanged);
+      tunnel.target = second.port;
+      assert.equal((await apply(own)).done.length, 1);
+    } finally {
+      await Promise.all([tunnel.stop(), second.stop()]);
+    }
+  });
 
   it("refuses an _id that two shards have, also if the second appears after the plan", async () => {
     const editor = await open(port);

@@ -8,11 +8,13 @@ import { amqpPort, callManagement } from "../../../dev/servers/neighbours/rabbit
 import { child } from "../../../src/core/address";
 import type { Answers } from "../../../src/core/contract/edit";
 import type { Values } from "../../../src/core/contract/system";
+import { ServerChanged } from "../../../src/core/edits/server-changed";
 import { errorMessage } from "../../../src/core/failure";
 import { rabbitmq } from "../../../src/systems/rabbitmq/system";
 import { CutProxy } from "../../support/cut-proxy";
 import { planned, SessionEditor, told } from "../../support/editor";
 import { NEVER, openSystem } from "../../support/session";
+import { Tunnel } from "../../support/tunnel";
 import { eventually } from "../../workbench/eventually";
 import { Broker, numbers } from "./broker";
 import { connected } from "./connected";
@@ -220,6 +222,35 @@ export function losesNoMessages(server: () => OwnNeighbour): void {
     await move("ranked", { to: "target" });
     const moved = (await broker.drain("target")).map(({ properties, content }) => `${properties.priority}:${content}`);
     assert.deepEqual(moved, ["4:0", "4:1", "1:0", "1:1"]);
+  });
+
+  it("applies a plan at any node of its cluster, and to no other cluster at the same port", async () => {
+    const tunnel = await new Tunnel(server().port).start();
+    const url = `http://127.0.0.1:${tunnel.port}`;
+    /** Changes the first letter of a name, which keeps the length of the response. */
+    const rename = (field: string) => (response: string) =>
+      response.replace(new RegExp(`(?<="${field}":").(?=[^"]*@)`, "g"), "X");
+    /** Makes the default name look like one that the operator has set. */
+    const nameCluster = (sign: string) => (response: string) => response.replace(/(?<="cluster_name":"[^"]*)@/, sign);
+    const purge = async (user: string, before: Tunnel["rewrite"], after: Tunnel["rewrite"]) => {
+      tunnel.rewrite = before;
+      const plan = await (await open({ url, user })).plan("purge", queueAt("source"), {});
+      tunnel.rewrite = after;
+      const controller = new AbortController();
+      // The only step is the final wait for new statistics.
+      return plan.apply(({ fraction }) => fraction ?? controller.abort(), controller.signal);
+    };
+    try {
+      await broker.fill("source", 3);
+      await assert.rejects(purge("guest", String, rename("name")), ServerChanged);
+      await assert.rejects(purge("mover", nameCluster("-"), nameCluster("_")), ServerChanged);
+      assert.deepEqual(await broker.drainNumbers("source"), numbers(3));
+      // Without a name of its own, a cluster reports that of the node. The second user may not list the nodes.
+      for (const user of ["guest", "mover"])
+        assert.deepEqual(told(await purge(user, String, rename("cluster_name"))), ["1 queue was purged."]);
+    } finally {
+      await tunnel.stop();
+    }
   });
 
   it("does not log in to a broker of another cluster", async () => {

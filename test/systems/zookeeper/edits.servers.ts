@@ -13,6 +13,7 @@ import { CutProxy } from "../../support/cut-proxy";
 import { assertDeletionReport } from "../../support/deletion-report";
 import { planned as planText } from "../../support/editor";
 import { NEVER, openSystem, say, using } from "../../support/session";
+import { Tunnel } from "../../support/tunnel";
 import { open, transactions, zkCli } from "./tools";
 
 const ROOT = root("p", "zookeeper");
@@ -48,6 +49,23 @@ describe("edits of ZooKeeper", () => {
     const { bytes, writable } = await session.read(child(ROOT, ...names), { offset: 0, length: 9_999 }, NEVER);
     return { bytes, writable, text: Buffer.from(bytes).toString() };
   };
+
+  it("leave a znode alone that has the planned zxid but another time of creation, as in another ensemble", async () => {
+    await write("/twin", "theirs");
+    const tunnel = await new Tunnel(server.port).start();
+    await using(open({ ...server, port: tunnel.port }, { access: "edit" }), async ({ edits }) => {
+      const twin = [child(ROOT, "twin")];
+      const deletion = (await edits?.plan("delete", twin, {}, NEVER)) ?? assert.fail();
+      const saving = (await edits?.plan("setData", twin, { data: Buffer.from("ours") }, NEVER)) ?? assert.fail();
+      // The response to `exists` has a length and a header of 20 bytes, two zxids, and then that time.
+      tunnel.rewrite = (response) =>
+        response.length === 88 ? `${response.slice(0, 36)}${"\0".repeat(8)}${response.slice(44)}` : response;
+      await assert.rejects(apply(saving), { code: "changed" });
+      assert.match(await apply(deletion), /has changed in the meantime/);
+    }).finally(() => tunnel.stop());
+    assert.equal((await read("twin")).text, "theirs");
+    await apply(await plan("delete", ["twin"]));
+  });
 
   it("create znodes with those that are missing above them, of every lifetime", async () => {
     const data = Buffer.from("端口=80");

@@ -32,10 +32,23 @@ export function numberIn(stats: Stats, name: string): number | undefined {
   return /^\d{1,20}$/.test(value) ? Number(value) : undefined;
 }
 
+const OTHER_VERSION = 99_999;
+
 /** `10618` for 1.6.18. What has another kind of version is taken for a new one. */
 export function versionIn(stats: Stats): number {
   const [, major, minor, patch] = /^(\d)\.(\d{1,2})\.(\d{1,2})\b/.exec(stats.get("version") ?? "") ?? [];
-  return major === undefined ? 99_999 : Number(major) * 10_000 + Number(minor) * 100 + Number(patch);
+  return major === undefined ? OTHER_VERSION : Number(major) * 10_000 + Number(minor) * 100 + Number(patch);
+}
+
+/**
+ * The ID of the server's process and the second of its start, since every container has the same ID. Memcached derives
+ * `time` and `uptime` from one reading of its clock, so their difference never varies. Another program that speaks the
+ * protocol may round them apart, and so gets no identity.
+ */
+export function identifyProcess(stats: Stats): string | undefined {
+  const [pid, time, uptime] = ["pid", "time", "uptime"].map((name) => numberIn(stats, name));
+  if (pid === undefined || time === undefined || uptime === undefined) return undefined;
+  return versionIn(stats) === OTHER_VERSION ? undefined : `${pid} ${time - uptime}`;
 }
 
 /** The time of the server in milliseconds since 1970, for what it tells as a point in time. */

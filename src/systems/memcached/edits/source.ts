@@ -2,7 +2,9 @@ import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { EditSource } from "../../../core/contract/edit";
 import type { Access } from "../../../core/contract/system";
 import { editSource } from "../../kit/edits";
+import { orUnidentified } from "../../kit/unidentified";
 import { allowEdits, allowLooking } from "../allowed";
+import { identifyProcess, readStats } from "../client/stats";
 import { deletion, deletionByPattern, ttlChange } from "./change-keys";
 import type { MemcachedEditContext, MemcachedEditKind } from "./context";
 import { EDITS_OF_MEMCACHED } from "./list";
@@ -44,6 +46,7 @@ export const memcachedEdits = (
         client.close();
       }
     },
+    identify: ({ client, signal }) => readStats(client, "", signal).then(identifyProcess, orUnidentified),
     forget,
     save: savePlan,
   });

@@ -9,6 +9,7 @@ import { Queries } from "../client/queries";
 import type { MongodbEditContext, MongodbEditKind } from "./changes";
 import { deletion } from "./delete";
 import { documentEditor } from "./draft";
+import { identifyDeployment } from "./identity";
 import { insertion } from "./insert";
 import { EDITS_OF_MONGODB } from "./list";
 import { savePlan } from "./save";
@@ -47,6 +48,7 @@ export function mongodbEdits(
         client.close();
       }
     },
+    identify: ({ queries, signal }) => identifyDeployment(queries.withDeadlines(), signal),
     editor: documentEditor,
     save: savePlan,
     import: async (context, ...input) =>

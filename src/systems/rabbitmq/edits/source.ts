@@ -3,6 +3,7 @@ import type { EditSource } from "../../../core/contract/edit";
 import type { Access } from "../../../core/contract/system";
 import { editSource } from "../../kit/edits";
 import type { RabbitEditContext, RabbitEditKind } from "./context";
+import { identifyCluster } from "./identity";
 import { EDITS_OF_RABBITMQ } from "./list";
 import { moving } from "./move";
 import { peeking } from "./peek";
@@ -34,6 +35,7 @@ export function rabbitEdits(
     edits: EDITS_OF_RABBITMQ,
     kinds: KINDS,
     editor: messageEditor,
+    identify: ({ api, signal }) => identifyCluster(api, signal),
     async withContext({ step }, signal, run) {
       const context = openContext(step, signal);
       try {

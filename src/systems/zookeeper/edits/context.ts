@@ -4,6 +4,7 @@ import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { type EditKind, invalid } from "../../kit/edits";
 import type { Client } from "../client/client";
+import type { Stat } from "../client/requests";
 import { requireTarget, type ZnodePath } from "../tree/target";
 
 export interface ZnodeEditContext {
@@ -27,9 +28,13 @@ export function selectedZnode([address, other]: readonly Address[]): Target {
 export const shownZnode = (path: ZnodePath): string => clip(shown(path), 300);
 
 /**
- * Somebody was faster. The versions that the server compares do not tell it where a znode was deleted and created again,
- * since they begin at 0 again: `Stat.created` does.
+ * The versions that the server compares begin at 0 again if a znode is deleted and created again, which the zxid shows.
+ * The time shows another ensemble, which has no identity, and where the same program has used the same zxids.
  */
+export const isSameZnode = (one: Stat, other: Stat): boolean =>
+  one.created === other.created && one.createdAt === other.createdAt;
+
+/** Somebody was faster. */
 export const changedMeanwhile = (path: ZnodePath): Failure =>
   new Failure({
     code: "changed",

@@ -10,6 +10,7 @@ import { namesIn, pathBelow, type ZnodePath } from "../tree/target";
 import {
   above,
   changedMeanwhile,
+  isSameZnode,
   selectedZnode,
   shownZnode,
   type Target,
@@ -125,7 +126,7 @@ async function deleteAll(
       );
       for (const [index, one] of next.entries()) {
         const stat = now[index];
-        if (stat && !isFailure(stat) && stat.created !== one.created) tally.fail(changedMeanwhile(one.path));
+        if (stat && !isFailure(stat) && !isSameZnode(stat, one)) tally.fail(changedMeanwhile(one.path));
         else sent.push(one);
       }
       const responses = await client.ask(

@@ -5,6 +5,7 @@ import { lineBreakChange, overwriteLoss } from "../../kit/overwrite";
 import { exists, getData, setData, type Znode } from "../client/requests";
 import {
   changedMeanwhile,
+  isSameZnode,
   selectedZnode,
   shownZnode,
   type Target,
@@ -66,7 +67,7 @@ function change(
     detail: [text("It is saved only if it is still at version {0}.", count(stat.version))],
     button: text("Save"),
     async run({ client, signal }) {
-      if ((await client.one(exists(path), signal)).created !== stat.created) throw changedMeanwhile(path);
+      if (!isSameZnode(await client.one(exists(path), signal), stat)) throw changedMeanwhile(path);
       await client.one(setData(path, data, stat.version), signal).catch((error: unknown) => {
         throw unsure(error, shownZnode(path), data.length > ACCEPTED ? TOO_LARGE : undefined);
       });
