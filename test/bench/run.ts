@@ -35,6 +35,7 @@ const BENCHMARKS: Readonly<Record<string, () => Promise<Benchmark>>> = {
   matrix: () => import("./matrix/matrix"),
   transfer: () => import("./transfer/transfer"),
   restore: () => import("./transfer/restore"),
+  undo: () => import("./transfer/undo"),
   cli: () => import("./cli"),
   stalls: () => import("./stalls/stalls"),
   lookups: () => import("./lookups/lookups"),

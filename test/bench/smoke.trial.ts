@@ -28,6 +28,7 @@ describe("npm run bench", function () {
     "changes",
     "live",
     "restore",
+    "undo",
     "stalls",
     // Its other parts install packages.
     "libraries:redis",

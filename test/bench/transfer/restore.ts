@@ -14,7 +14,7 @@ import { type BenchOptions, runParts } from "../options";
 const AT_ONCE = 10_000;
 
 /** Lua for the item `n`, whose value depends on `ARGV[4]`. */
-const WRITES = {
+export const WRITES = {
   strings: "redis.call('SET', 'order:' .. n, string.rep(ARGV[4], 90) .. n)",
   hashes:
     "redis.call('HSET', 'order:' .. n, 'id', n, 'city', 'Lyon', 'total', n % 997, 'note', string.rep(ARGV[4], 50))",
