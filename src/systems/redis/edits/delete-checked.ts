@@ -21,7 +21,7 @@ import { correctNote, writeNote } from "./undo/notes";
 import { SavedKeys } from "./undo/saved-keys";
 
 /** WATCH compares each key with all earlier ones of its batch. */
-const SAVED_AT_ONCE = 250;
+const SAVED_AT_ONCE = 500;
 
 /** Makes the test of a search's matches, on the connection that writes. */
 export type CheckKeys = (context: RedisEditContext) => KeyCheck;
@@ -61,7 +61,7 @@ export async function deleteChecked(
   const { outcome, results } = await runKeyChange(
     context,
     keys,
-    { ...change, passesByName: () => false, test: (batch) => testSaved(context, batch, { check, saved, unsaved }) },
+    { ...change, joinsKeys: true, passesByName: () => false, test: (batch) => testSaved(context, batch, { check, saved, unsaved }) },
     ({ text, fraction = 0 }) => progress({ text, fraction: (1 + fraction) / 2 }),
   );
   const except = keys.flatMap((key) => (mayBeChanged(results.get(key)) ? [] : (saved.find(key)?.index ?? [])));

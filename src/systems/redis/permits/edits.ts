@@ -21,6 +21,8 @@ const IN_TRANSACTIONS = {
 };
 const EDITS_IN_TRANSACTIONS = Object.values(IN_TRANSACTIONS).flat().sort();
 
+const WITH_ONLY_KEYS: ReadonlySet<string> = new Set(["DEL", "RENAME", "UNLINK"]);
+
 /** Commands that change the matches of a search. */
 const MATCH_CHANGES: ReadonlySet<string> = new Set(["DEL", "PERSIST", "PEXPIRE", "UNLINK"]);
 
@@ -51,8 +53,8 @@ function isChange(changes: readonly Command[], ...watched: Buffer[]): boolean {
   const names = new Set(watched.map((key) => key.toString("latin1")));
   const isWatched = (key: unknown) => Buffer.isBuffer(key) && names.has(key.toString("latin1"));
   return changes.every(
-    ([name, key, to]) =>
-      includes(EDITS_IN_TRANSACTIONS, name) && isWatched(key) && (name !== "RENAME" || isWatched(to)),
+    ([name, ...args]) =>
+      includes(EDITS_IN_TRANSACTIONS, name) && (WITH_ONLY_KEYS.has(name) ? args.every(isWatched) : isWatched(args[0])),
   );
 }
 

@@ -48,6 +48,9 @@ const [SEED_A = 0, SEED_B = 0] = crypto.getRandomValues(new Int32Array(2));
 /** The number of strings in an element of the types whose order means nothing. */
 const UNORDERED: Partial<Record<LineType, number>> = { hash: 2, set: 1, zset: 2 };
 
+/** An export never cuts so short a string into pieces. */
+const MAX_MIXED_LENGTH = 256;
+
 const joinHalves = (high: number, low: number): number => (high >>> 11) * 2 ** 32 + (low >>> 0);
 
 /** A digest of 53 bits. Elements are mixed without a cryptographic hash, which would take a call for each of millions. */
@@ -104,6 +107,8 @@ class ValueDigest {
   }
 
   private addPiece(piece: string, { isFirst, more }: KeyLine): void {
+    // A call of the hash function costs more than mixing in a short string.
+    if (isFirst && !more && piece.length <= MAX_MIXED_LENGTH) return this.mixIn(piece);
     if (isFirst && more) this.pieces = createHash("sha256");
     this.pieces?.update(piece);
     if (!more) this.mixIn(this.pieces?.digest("binary") ?? hash("sha256", piece, "binary"));

@@ -45,6 +45,8 @@ describe("what the connection of one edit may send", () => {
     for (const wrong of [
       [["SET", key, "v"]],
       [["SET", other, "v"], ["EXEC"]],
+      [["UNLINK", key, other], ["EXEC"]],
+      [["RENAME", key, other], ["EXEC"]],
       [["FLUSHALL"], ["EXEC"]],
       [["EVAL", "return 1", "0"], ["EXEC"]],
       // What is one step on its own would be queued here, and done or not with all the rest.

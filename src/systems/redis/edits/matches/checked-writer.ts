@@ -34,6 +34,8 @@ export interface KeyCheck<Key extends KeyTarget = KeyTarget> {
 export interface CheckedChange<Key extends KeyTarget> extends KeyCheck<Key> {
   /** Ways to change a key. The next is used if the server or the user lacks a command. */
   readonly commands: readonly ((key: Key) => Command)[];
+  /** True: a transaction has one command for all its keys. Its response is their sum, so the test must show that each exists. */
+  readonly joinsKeys?: boolean;
 }
 
 const UNCHECKED_AT_ONCE = 500;
@@ -125,13 +127,16 @@ export class CheckedWriter<Key extends KeyTarget> {
       if (verdict !== "matches") results.set(key, verdict);
     }
     const passed = keys.filter((key) => !results.has(key));
-    const commands = passed.map((key) => toCommand(key));
+    const { joinsKeys } = this.change;
+    const commands = joinsKeys
+      ? passed.slice(0, 1).map((one): Command => [toCommand(one)[0], ...passed.map(({ key }) => key)])
+      : passed.map((key) => toCommand(key));
     if (context.signal.aborted) return false;
     try {
       // An empty transaction ends the WATCH.
       const replies = await commit({ ...context, signal: this.sending }, first.db, first.key, commands);
       if (!replies) return !passed.length;
-      for (const [at, key] of passed.entries()) results.set(key, toResult(replies[at]));
+      for (const [at, key] of passed.entries()) results.set(key, joinsKeys ? "changed" : toResult(replies[at]));
       return true;
     } catch (error) {
       const refused = isFailure(error) && isCommandRefused(error) ? error.message.toUpperCase() : "";
