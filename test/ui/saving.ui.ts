@@ -203,7 +203,7 @@ describe("saving and deleting in the workbench", () => {
     assert.match(await workbench.dialog("Show Details"), /Delete the 2 keys that match.*Keys to delete: tmp:a, tmp:b/s);
     assert.match(
       await workbench.editorText("created later"),
-      /^Delete the 2 keys that match tmp:\[ab\] from db\d+\?\nshop › Redis\n.*\ntmp:a\ntmp:b\n?$/s,
+      /^Delete the 2 keys that match tmp:\[ab\] from db\d+\?\nshop › Redis at .*\n.*\ntmp:a\ntmp:b\n?$/s,
     );
     await workbench.picture("saving-review");
     await workbench.quickInput.asks(`Delete the 2 keys that match tmp:[ab] from db${DB}?`);

@@ -12,8 +12,10 @@ import type {
   EditSource,
   PlanUndo,
 } from "../../core/contract/edit";
+import type { Connection } from "../../core/contract/system";
 import { isRoutine, layOutPlan } from "../../core/edits/edit-plan";
 import { inEnglish, type Text, text, verbatim } from "../../core/text";
+import { inSense } from "../../core/wording/in-sense";
 import { type Answer, askAll } from "../../observer/edits/ask";
 import { formatReport, summarizeOutcome } from "../../observer/edits/outcome";
 import { planAgain } from "../../observer/edits/plan-again";
@@ -25,7 +27,7 @@ import {
   requireEditable,
 } from "../../observer/edits/plan-edit";
 import type { OfferedEdit } from "../../observer/undo/offer-undo";
-import { connectionLabel } from "../../systems/index";
+import { connectionLabel, findSystem } from "../../systems/index";
 import { RecentCache } from "../../systems/kit/recent-cache";
 import { notify } from "../dialogs";
 import { localize } from "../localize";
@@ -358,7 +360,7 @@ export class EditRunner {
     const connection = this.services.observer.connection(at);
     const profile = this.services.profiles.byId(at.profile);
     if (!profile) throw profileChanged(at.profile);
-    const where = verbatim(connection ? `${profile.name} › ${connectionLabel(connection)}` : profile.name);
+    const where = connection ? nameServer(profile.name, connection) : verbatim(profile.name);
     const { review } = plan;
     const button = localize(plan.button);
     const chosen = await confirmEdit({
@@ -418,6 +420,17 @@ export const formatTitle = ({ title }: EditAction): string => localize(title).re
 /** The edit behind the editor's own “Save”, which no system lists. */
 const SAVING: EditAction = { id: "save", title: text("Save") };
 export const UNDOING: EditAction = { id: "undo", title: text("Undo") };
+
+/** "dev › Redis at localhost:6379" */
+const nameServer = (profile: string, connection: Connection): Text =>
+  inSense(
+    "server",
+    text(
+      "{0} at {1}",
+      `${profile} › ${connectionLabel(connection)}`,
+      findSystem(connection.system)?.endpoint(connection.values) ?? "",
+    ),
+  );
 
 const isComplete = ({ failed, left }: EditOutcome): boolean => failed.length === 0 && left.length === 0;
 

@@ -62,7 +62,7 @@ export const FILE_SECONDS: Readonly<Record<string, number>> = {
   "test/features/lag/protocols.servers.ts": 80,
   "test/webview/panel/panel.ui.ts": 70,
   "test/host/all-routes.host.ts": 50,
-  "test/host/logins.host.ts": 45,
+  "test/host/logins.host.ts": 30,
   "test/package.test.ts": 20,
 };
 /**
