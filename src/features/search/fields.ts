@@ -290,17 +290,27 @@ export function undecoded(item: SearchedItem, role: "key" | "value"): Undecided 
   return why && { why };
 }
 
-interface Step {
-  /** A name may have dots itself: `a`, `a.b` and `a.b.c` are all tried. */
-  readonly names: readonly string[];
+/** One part of a path. Its names are built on first use, since no value reaches the end of a very long path. */
+class Step {
   readonly index: number | undefined;
+  private built?: readonly string[];
+
+  constructor(
+    private readonly path: readonly string[],
+    private readonly at: number,
+  ) {
+    this.index = /^\d+$/.test(path[at] ?? "") ? Number(path[at]) : undefined;
+  }
+
+  /** A name may have dots itself: `a`, `a.b` and `a.b.c` are all tried. */
+  get names(): readonly string[] {
+    const { path, at } = this;
+    this.built ??= path.slice(at, at + MAX_NAME_PARTS).map((_, last, parts) => parts.slice(0, last + 1).join("."));
+    return this.built;
+  }
 }
 
-const buildSteps = (path: readonly string[]): readonly Step[] =>
-  path.map((name, at) => ({
-    names: path.slice(at, at + MAX_NAME_PARTS).map((_, last, parts) => parts.slice(0, last + 1).join(".")),
-    index: /^\d+$/.test(name) ? Number(name) : undefined,
-  }));
+const buildSteps = (path: readonly string[]): readonly Step[] => path.map((_, at) => new Step(path, at));
 
 const mayHaveLength = (item: Decoded): boolean =>
   item instanceof Map ? item.has("length") || item.has("value") : item instanceof Tagged || Array.isArray(item);
