@@ -71,7 +71,7 @@ export async function applyWithCopy(
   const head = {
     version: 1,
     editedAt: Date.now(),
-    title: "",
+    question: "",
     address: "",
     system: "",
     route,

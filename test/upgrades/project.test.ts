@@ -78,4 +78,12 @@ describe("the project's profile of 31376746", () => {
         [connection],
       );
     });
+
+  it("offers to update its connection when a new file overrides the one that it came from", async () => {
+    const { servers } = await openWindow().offer({ ...ACCEPTED_FILES, ".env.local": "KAFKA_BROKERS=localhost:9095\n" });
+    assert.deepEqual(
+      servers.map(({ replaces }) => replaces?.name),
+      ["kafka"],
+    );
+  });
 });

@@ -7,8 +7,9 @@ import { text } from "../../core/text";
 export const headSchema = v.object({
   version: v.literal(1),
   editedAt: v.number(),
-  /** The question of the plan, and once the edit has ended, the first sentence of its report. */
-  title: v.string(),
+  /** The question of the plan, and the first sentence of the report, in the user's language. */
+  question: v.string(),
+  result: v.optional(v.string()),
   /** Of the edit's first target. */
   address: v.string(),
   system: v.string(),
@@ -25,7 +26,7 @@ export type EditHead = v.InferOutput<typeof headSchema>;
 /** The copy of one edit, and what is known about that edit. */
 export interface EditRecord extends UndoCopy {
   readonly head: EditHead;
-  update(changed: Partial<Pick<EditHead, "title" | "state">>): Promise<void>;
+  update(changed: Partial<Pick<EditHead, "result" | "state">>): Promise<void>;
   /** Undefined if nothing was noted, or the record has been deleted. */
   read(signal: AbortSignal): Promise<SavedEdit | undefined>;
   delete(): Promise<void>;

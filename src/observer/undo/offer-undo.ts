@@ -14,7 +14,7 @@ import type { UndoStore } from "./undo-store";
 export interface UndoHost {
   readonly observer: Observer;
   readonly store: UndoStore;
-  /** Renders the titles in the list of edits. */
+  /** Renders the sentences in the list of edits. */
   readonly say: RenderText;
 }
 
@@ -55,7 +55,7 @@ function keepCopy(host: UndoHost, at: Address, plan: EditPlan, begin: (head: Edi
       const record = begin({
         version: 1,
         editedAt: Date.now(),
-        title: say(plan.question),
+        question: say(plan.question),
         address: formatAddress(at),
         system: observer.connection(at)?.system ?? "",
         route: digestRoute(observer, at),
@@ -85,7 +85,7 @@ async function finishRecord(
   isUnconfirmed: boolean,
 ): Promise<AppliedEdit> {
   const [done] = outcome.done;
-  if (done && !isUnconfirmed) await record.update({ title: say(done), state: "finished" }).catch(() => {});
+  if (done && !isUnconfirmed) await record.update({ result: say(done), state: "finished" }).catch(() => {});
   const displaced = record instanceof FolderRecord ? await store.prune(record).catch(() => 0) : 0;
   const lost = plural(
     displaced,

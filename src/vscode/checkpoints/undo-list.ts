@@ -38,17 +38,21 @@ export async function undoAnEdit(
   ].sort((one, other) => other.editedAt - one.editedAt);
   if (items.length === 0) return void inform(l10n.t("This workspace has no edit of the last day that can be undone."));
   const placeHolder = l10n.t("Select an edit to see what undoing it would do");
-  await (await pickOne(items, { title: l10n.t("Undo an Edit"), placeHolder, matchOnDescription: true }))?.undo();
+  await (
+    await pickOne(items, { title: l10n.t("Undo an Edit"), placeHolder, matchOnDescription: true, matchOnDetail: true })
+  )?.undo();
 }
 
 function listEdit({ services: { observer }, editor }: FeatureHost, record: FolderRecord): ListedEdit[] {
-  const { title, address, editedAt, state } = record.head;
+  const { question, result, address, editedAt, state } = record.head;
   const at = parseAddress(address);
   if (!at) return [];
   const note = { finished: undefined, unfinished: text("did not finish"), partlyUndone: text("partly undone") }[state];
   return [
     {
-      ...describe(title, `${at.profile} › ${at.connection}`, editedAt, note),
+      ...describe(result ?? question, `${at.profile} › ${at.connection}`, editedAt, note),
+      // The result of an edit of many items only counts them.
+      detail: result && escapeMarkup(question),
       undo: async () =>
         (await editor.askToAllow(at)) &&
         editor.runPlan(UNDOING, at, (_progress, signal) => planUndo(observer, record, signal)),

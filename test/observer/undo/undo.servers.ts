@@ -57,7 +57,7 @@ describe("the copies of edits", () => {
   const planUsers = () => plan("deletePattern", database(0), { pattern: "user:*" });
   const apply = (one: EditPlan | undefined) => (one ?? assert.fail("no plan")).apply(() => {}, NEVER);
   const deleteKey = async (key: string) => undos.apply(ROOT, await plan("delete", keyAt(0, key)));
-  const listTitles = async (store = undos.store) => (await store.list()).map(({ head }) => head.title);
+  const listTitles = async (store = undos.store) => (await store.list()).map(({ head }) => head.result);
   const listFolders = () => readdirSync(undos.folder).map((name) => join(undos.folder, name));
 
   it("are private, are listed for their workspace in a new process, and go once they are undone", async () => {
