@@ -1,4 +1,4 @@
-// @needs nothing
+// @needs nothing @gate
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";

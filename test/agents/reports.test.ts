@@ -1,3 +1,5 @@
+// @needs nothing @gate
+
 import assert from "node:assert/strict";
 import { REPORTS, type ToolCall } from "../../src/agents/reports";
 import { pickLines } from "../support/mcp";

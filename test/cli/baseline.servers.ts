@@ -1,4 +1,4 @@
-// @needs own:redis kafka
+// @needs own:redis kafka @gate
 
 import assert from "node:assert/strict";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";

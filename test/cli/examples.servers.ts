@@ -1,4 +1,4 @@
-// @needs own:redis @core
+// @needs own:redis @gate
 
 import assert from "node:assert/strict";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-// @needs redis kafka hdfs @core
+// @needs redis kafka hdfs @gate
 
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";

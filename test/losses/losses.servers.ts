@@ -1,4 +1,4 @@
-// @needs own:redis own:mongodb kafka hdfs @exclusive
+// @needs own:redis own:mongodb kafka hdfs @gate @exclusive
 
 import assert from "node:assert/strict";
 import { randomInt } from "node:crypto";

@@ -1,4 +1,4 @@
-// @needs kafka hdfs own:redis @core @exclusive
+// @needs kafka hdfs own:redis @gate @exclusive
 
 import { NEIGHBOURS } from "../../dev/servers/neighbours/neighbours";
 import { systems } from "../../src/systems";

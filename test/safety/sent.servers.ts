@@ -1,4 +1,4 @@
-// @needs kafka hdfs own:redis @exclusive
+// @needs kafka hdfs own:redis @gate @exclusive
 
 import assert from "node:assert/strict";
 import { servers } from "../../dev/servers/shared";

@@ -1,4 +1,4 @@
-// @needs redis kafka hdfs @core @window:core
+// @needs redis kafka hdfs @gate @window:core
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-// @needs own:redis @core @window:core
+// @needs own:redis @gate @window:core
 
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";

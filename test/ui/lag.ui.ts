@@ -1,4 +1,4 @@
-// @needs kafka @window:kafka
+// @needs kafka @gate @window:core
 
 import assert from "node:assert/strict";
 import { servers } from "../../dev/servers/shared";

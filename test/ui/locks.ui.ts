@@ -1,4 +1,4 @@
-// @needs own:redis @window:standalone
+// @needs own:redis @gate @window:core
 
 import assert from "node:assert/strict";
 import type { Sighting } from "../../src/features/locks/sightings";

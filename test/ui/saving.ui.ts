@@ -1,4 +1,4 @@
-// @needs redis own:redis @core @window:core
+// @needs redis own:redis @gate @window:core
 
 import assert from "node:assert/strict";
 import type { Redis } from "ioredis";

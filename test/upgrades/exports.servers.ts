@@ -1,4 +1,4 @@
-// @needs own:redis own:mongodb kafka @reuse:mongodb
+// @needs own:redis own:mongodb kafka @gate @reuse:mongodb
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-// @needs own:redis kafka @exclusive
+// @needs own:redis kafka @gate @exclusive
 // It is exclusive because the recorded topic has the same name as one of programs.servers.ts.
 
 import assert from "node:assert/strict";

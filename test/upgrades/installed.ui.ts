@@ -1,4 +1,4 @@
-// @needs redis
+// @needs redis @gate
 
 import assert from "node:assert/strict";
 import { mkdtempSync, renameSync, rmSync } from "node:fs";

@@ -1,4 +1,4 @@
-// @needs own:redis kafka hdfs
+// @needs own:redis kafka hdfs @gate
 
 import { groupBy } from "../../src/core/collections/group-by";
 import { runMain } from "../cli/run-main";

@@ -1,4 +1,4 @@
-// @needs openssl @core
+// @needs openssl @gate
 
 import assert from "node:assert/strict";
 import { once } from "node:events";

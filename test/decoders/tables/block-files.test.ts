@@ -1,3 +1,5 @@
+// @needs nothing @gate
+
 import assert from "node:assert/strict";
 import { deflateRawSync } from "node:zlib";
 import { coverageWarning } from "../../../src/core/coverage";

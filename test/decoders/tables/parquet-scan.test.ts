@@ -1,3 +1,5 @@
+// @needs nothing @gate
+
 import assert from "node:assert/strict";
 import { crc32 } from "node:zlib";
 import fc from "fast-check";

@@ -1,4 +1,4 @@
-// @needs kafka @exclusive
+// @needs kafka @gate @exclusive
 
 import assert from "node:assert/strict";
 import { eventually } from "../../support/eventually";

@@ -1,3 +1,5 @@
+// @needs nothing @gate
+
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import type { GroupSample, PartitionSample, Position, RecordTime } from "../../../src/core/contract/lag";

@@ -1,4 +1,4 @@
-// @needs own:redis java python @core
+// @needs own:redis java python @gate
 
 import assert from "node:assert/strict";
 import type { Holder } from "../../../dev/servers/locks/holder";

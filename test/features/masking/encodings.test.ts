@@ -1,4 +1,4 @@
-// @needs nothing
+// @needs nothing @gate
 
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";

@@ -1,3 +1,5 @@
+// @needs nothing @gate
+
 import assert from "node:assert/strict";
 import { inspect } from "node:util";
 import fc from "fast-check";

@@ -1,4 +1,4 @@
-// @needs kafka own:redis
+// @needs kafka own:redis @gate
 
 import assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";

@@ -1,4 +1,4 @@
-// @needs own:redis own:memcached kafka
+// @needs own:redis own:memcached kafka @gate
 
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";

@@ -1,4 +1,4 @@
-// @needs own:redis kafka hdfs
+// @needs own:redis kafka hdfs @gate
 
 import assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";

@@ -1,3 +1,5 @@
+// @needs nothing @gate
+
 import assert from "node:assert/strict";
 import type { SearchQuery } from "../../../src/core/contract/search";
 import { gapText } from "../../../src/core/coverage";

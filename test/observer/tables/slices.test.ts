@@ -1,3 +1,5 @@
+// @needs nothing @gate
+
 // Long work must let the event loop turn. The clock here advances with the work, so the tests do not depend on time.
 import assert from "node:assert/strict";
 import { bytesSource } from "../../../src/decoders/table";

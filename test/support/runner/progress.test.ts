@@ -1,4 +1,4 @@
-// @needs git
+// @needs git @gate
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";

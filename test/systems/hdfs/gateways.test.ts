@@ -1,3 +1,5 @@
+// @needs nothing @gate
+
 import assert from "node:assert/strict";
 import { segmentText } from "../../../src/core/address";
 import { isComplete } from "../../../src/core/coverage";

@@ -1,3 +1,5 @@
+// @needs nothing @gate
+
 import fc from "fast-check";
 import { askEverything } from "../../support/contract";
 import { Outcomes } from "../../support/outcomes";

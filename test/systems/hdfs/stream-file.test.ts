@@ -1,3 +1,5 @@
+// @needs nothing @gate
+
 import assert from "node:assert/strict";
 import { Writable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";

@@ -1,4 +1,4 @@
-// @needs hdfs @core @exclusive
+// @needs hdfs @gate @exclusive
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-// @needs kafka @core @exclusive
+// @needs kafka @gate @exclusive
 
 import assert from "node:assert/strict";
 import { servers } from "../../../dev/servers/shared";

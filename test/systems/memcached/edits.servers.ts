@@ -1,4 +1,4 @@
-// @needs own:memcached
+// @needs own:memcached @gate
 
 import assert from "node:assert/strict";
 import { deflateSync } from "node:zlib";

@@ -1,4 +1,4 @@
-// @needs own:mongodb python
+// @needs own:mongodb python @gate
 
 import assert from "node:assert/strict";
 import { tellMongodb } from "../../../dev/servers/neighbours/mongodb";

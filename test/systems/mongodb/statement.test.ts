@@ -1,3 +1,5 @@
+// @needs nothing @gate
+
 import assert from "node:assert/strict";
 import { BSON } from "mongodb";
 import { isFailure } from "../../../src/core/failure";

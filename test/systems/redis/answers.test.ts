@@ -1,3 +1,5 @@
+// @needs nothing @gate
+
 import fc from "fast-check";
 import { child } from "../../../src/core/address";
 import { askEverything } from "../../support/contract";

@@ -1,3 +1,5 @@
+// @needs nothing @gate
+
 import assert from "node:assert/strict";
 import { isFailure } from "../../../src/core/failure";
 import { eventually } from "../../support/eventually";

@@ -1,4 +1,4 @@
-// @needs own:zookeeper
+// @needs own:zookeeper @gate
 
 import assert from "node:assert/strict";
 import type { Holder } from "../../../dev/servers/locks/holder";

@@ -1,3 +1,5 @@
+// @needs nothing @gate
+
 import assert from "node:assert/strict";
 import { EventEmitter, once } from "node:events";
 import { coverageOf, gap } from "../../../src/core/coverage";

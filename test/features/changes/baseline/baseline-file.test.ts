@@ -1,3 +1,5 @@
+// @needs nothing @gate
+
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { Validator } from "@cfworker/json-schema";

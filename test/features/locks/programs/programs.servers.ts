@@ -1,4 +1,4 @@
-// @needs own:redis java python
+// @needs own:redis java python @gate
 
 import { HANDWRITTEN, NODE_REDLOCK, REDIS_PY, REDISSON } from "./libraries";
 import { describeRecording } from "./suite";

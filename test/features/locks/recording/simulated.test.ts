@@ -1,3 +1,5 @@
+// @needs nothing @gate
+
 import assert from "node:assert/strict";
 import { Random } from "../../../support/random";
 import { createReplay } from "./play";

@@ -1,4 +1,4 @@
-// @needs hdfs
+// @needs hdfs @gate
 
 import assert from "node:assert/strict";
 import { servers } from "../../../../dev/servers/shared";

@@ -1,4 +1,4 @@
-// @needs hdfs
+// @needs hdfs @gate
 
 import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";

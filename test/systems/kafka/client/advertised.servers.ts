@@ -1,4 +1,4 @@
-// @needs own:kafka
+// @needs own:kafka @gate
 
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";

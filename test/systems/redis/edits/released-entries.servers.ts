@@ -1,4 +1,4 @@
-// @needs own:redis conda?
+// @needs own:redis conda? @gate
 
 import assert from "node:assert/strict";
 import { join } from "node:path";

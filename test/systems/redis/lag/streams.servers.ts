@@ -1,4 +1,4 @@
-// @needs own:redis python java
+// @needs own:redis python java @gate
 
 import assert from "node:assert/strict";
 import { mock } from "node:test";

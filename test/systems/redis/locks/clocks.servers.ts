@@ -1,4 +1,4 @@
-// @needs own:redis
+// @needs own:redis @gate
 
 import assert from "node:assert/strict";
 import { type AddressInfo, connect, createServer, type Server } from "node:net";

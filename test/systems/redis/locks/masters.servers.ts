@@ -1,4 +1,4 @@
-// @needs own:redis
+// @needs own:redis @gate
 
 import assert from "node:assert/strict";
 import { redlock4, redlock5 } from "../../../../dev/servers/locks/node";

@@ -1,4 +1,4 @@
-// @needs own:redis python conda?
+// @needs own:redis python conda? @gate
 
 import assert from "node:assert/strict";
 import { join } from "node:path";

@@ -1,3 +1,5 @@
+// @needs nothing @gate
+
 import assert from "node:assert/strict";
 import { chunks } from "../../../../../src/core/collections/chunks";
 import { parseJson } from "../../../../../src/decoders/values/json";

@@ -1,4 +1,4 @@
-// @needs hdfs
+// @needs hdfs @gate
 
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";

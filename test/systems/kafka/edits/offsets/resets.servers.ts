@@ -1,4 +1,4 @@
-// @needs kafka
+// @needs kafka @gate
 
 import assert from "node:assert/strict";
 import { servers } from "../../../../../dev/servers/shared";

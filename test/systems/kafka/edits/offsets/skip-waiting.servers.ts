@@ -1,4 +1,4 @@
-// @needs kafka
+// @needs kafka @gate
 // The consumers run in a JVM, because only Kafka's own client has the new protocol and static members.
 import assert from "node:assert/strict";
 import { Actors } from "../../../../../dev/servers/actors/actors";

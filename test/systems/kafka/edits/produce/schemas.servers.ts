@@ -1,4 +1,4 @@
-// @needs kafka python
+// @needs kafka python @gate
 
 import assert from "node:assert/strict";
 import { join } from "node:path";
