@@ -37,7 +37,7 @@ describe("the project's profile of 31376746", () => {
     assert.deepEqual(problems, []);
     const [profile = assert.fail()] = profiles;
     const offer = async (files: Readonly<Record<string, string>>) =>
-      planOffer(await scanProject(files), store.state, profile.connections, secrets);
+      planOffer(await scanProject(files), store.state, profile.connections, secrets, []);
     return { profile, secrets, offer };
   }
 

@@ -45,7 +45,7 @@ export async function planOffer(
   project: StoredProject,
   connections: readonly Connection[],
   secrets: SecretStore,
-  production: readonly Connection[] = [],
+  production: readonly Connection[],
 ): Promise<ProjectOffer> {
   // Behind SSH or a proxy, `localhost` is another machine.
   const direct = connections.filter(({ values }) => !pickRouteFields(values));

@@ -1,8 +1,10 @@
 // Decides whether an edit keeps a copy, and gives its outcome the way back.
 import { type Address, formatAddress } from "../../core/address";
 import type { AppliedEdit, EditPlan } from "../../core/contract/edit";
+import type { ExportPage, ImportInput } from "../../core/contract/transfer";
 import type { UndoCopy } from "../../core/contract/undo";
 import { CopyFailure, noUndo } from "../../core/edits/undo";
+import { isFailure } from "../../core/failure";
 import { plural, type RenderText, type Text, text } from "../../core/text";
 import { digestRoute } from "../checkpoints/checkpoint";
 import type { Observer } from "../observer";
@@ -62,9 +64,10 @@ function keepCopy(host: UndoHost, at: Address, plan: EditPlan, begin: (head: Edi
         identity: plan.server,
         state: "unfinished",
       });
-      const copy = new WatchedCopy(record);
+      const copy = new WatchedCopy(record, plan.undo?.kind === "values");
       const outcome = await plan.apply(progress, signal, copy).catch(async (error: unknown) => {
-        await record.delete().catch(() => {});
+        // After any other error, it is unknown what was changed.
+        if (!copy.hasChanges || (isFailure(error) && !error.unconfirmed)) await record.delete().catch(() => {});
         throw copy.failure ?? error;
       });
       const isUnconfirmed = outcome.failed.some(({ unconfirmed }) => unconfirmed);
@@ -105,9 +108,17 @@ class WatchedCopy implements UndoCopy {
   /** Set if the copy failed before any change was noted, so that nothing has been changed. */
   failure: CopyFailure | undefined;
 
-  constructor(private readonly record: EditRecord) {}
+  /** @param mayHaveValues false if the plan has announced none, so that the user was not asked about them */
+  constructor(
+    private readonly record: EditRecord,
+    private readonly mayHaveValues: boolean,
+  ) {}
 
-  readonly saveItems: UndoCopy["saveItems"] = (pages) => this.record.saveItems(pages).catch(this.remember);
+  async saveItems(pages: AsyncIterable<ExportPage>): Promise<ImportInput> {
+    if (this.mayHaveValues) return this.record.saveItems(pages).catch(this.remember);
+    const what = text("The data has changed since the plan, so that Undo would now need a copy of values.");
+    return this.remember(new CopyFailure({ code: "changed", what }));
+  }
 
   async note(changes: readonly object[]): Promise<void> {
     await this.record.note(changes).catch(this.remember);

@@ -149,6 +149,23 @@ describe("the copies of edits", () => {
     assert.deepEqual(await client.mget("user:1", "user:2"), [null, "b"]);
   });
 
+  it("get no value from production that the plan has not announced", async () => {
+    profile.changeProfile({ production: true });
+    await client.expire("user:1", 6_000);
+    const longer = await plan("setTtl", keyAt(0, "user:1"), { ttl: "1d" });
+    await client.persist("user:1");
+    await assert.rejects(undos.apply(ROOT, longer), CopyFailure);
+    assert.deepEqual([await client.ttl("user:1"), listFolders()], [-1, []]);
+  });
+
+  it("stay after a fault of our own that follows the write", async () => {
+    const real = await plan("delete", keyAt(0, "user:1"));
+    const faulty: EditPlan["apply"] = (...call) => real.apply(...call).then(() => assert.fail("a bug"));
+    await assert.rejects(undos.apply(ROOT, { ...real, apply: faulty }), /a bug/);
+    await undos.undoLast();
+    assert.equal(await client.get("user:1"), "a");
+  });
+
   it("outlast a crash that has cut off a note, and then say that the end of the edit is unknown", async () => {
     await undos.apply(ROOT, await planUsers());
     const [record = assert.fail()] = await undos.store.list();
