@@ -1,6 +1,6 @@
 // The two decisions that all pollers share: whether to poll again, and when.
 import { Failure, type FailureCode, isFailure } from "./failure";
-import { joinSentences, text } from "./text";
+import { advise, joinSentences, text } from "./text";
 
 /** The longest pause in milliseconds, unless a pace names a shorter one or has a longer interval. */
 export const MAX_PAUSE_MS = 300_000;
@@ -23,8 +23,11 @@ export function explainStop(failure: Failure): Failure {
   const known = explained.get(failure);
   if (known) return known;
   const stop = isRejectedLogin(failure)
-    ? text("To avoid locking the account, the login is not tried again until you refresh, connect or change it.")
-    : text("Updates have stopped until you refresh.");
+    ? advise(
+        text("To avoid locking the account, the login is not tried again until you refresh, connect or change it."),
+        { outside: "To avoid locking the account, the login is not tried again before the next call." },
+      )
+    : advise(text("Updates have stopped until you refresh."), { outside: "Updates have stopped until the next call." });
   const fix = failure.fix ? joinSentences(failure.fix, stop) : stop;
   const result = new Failure({ ...failure, fix, cause: failure.cause });
   explained.set(failure, result).set(result, result);

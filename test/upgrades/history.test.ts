@@ -23,7 +23,7 @@ describe("the history of 31376746", () => {
   after(() => rmSync(folder, { recursive: true, force: true }));
 
   for (const [subject, Store, system, marker] of [
-    ["a Kafka group", StoredGroups, "kafka", `"id":"${PAST}"`],
+    ["a Kafka group", StoredGroups, "kafka", `"${PAST}"`],
     ["a stream's group", StoredGroups, "redis", "/billing"],
     ["a lock", StoredSightings, "redis", '"holders"'],
   ] as const)

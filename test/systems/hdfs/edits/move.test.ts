@@ -21,7 +21,7 @@ const nameNode = (isStandby: () => boolean): Promise<Fake> => {
 };
 
 describe("renaming a file in HDFS", () => {
-  it("takes four requests, two for the identity, and four per ancestor to look for a table", async () => {
+  it("takes four requests, one for an identity that the server lacks, and four per ancestor to look for a table", async () => {
     const fake = await nameNode(() => false);
     const session = await openedToEdit({ url: fake.url });
     try {
@@ -37,7 +37,6 @@ describe("renaming a file in HDFS", () => {
         ...["_delta_log", "metadata", ".hoodie", "_spark_metadata"].map(
           (name) => `GET /webhdfs/v1/${name}?op=GETFILESTATUS`,
         ),
-        identity,
         "GET /webhdfs/v1/new?op=GETFILESTATUS",
         "PUT /webhdfs/v1/old?op=RENAME&destination=%2Fnew&renameoptions=NONE",
       ]);

@@ -120,7 +120,7 @@ describe("the Redis console", () => {
     );
     await assert.rejects(run(session, "SELECT 99"), /no database with this number/);
     const deletion = await plan(session, "DEL k", database(2));
-    assert.match(planned(deletion), /in db2\?\nDeletes k \(string, 3 B: two\)/);
+    assert.match(planned(deletion), /in db2\?\nThis cannot be undone\. The console .*\nDeletes k \(string, 3 B: two\)/);
     await deletion.apply(() => {}, NEVER);
     assert.equal(await runCli("EXISTS k; SELECT 2; EXISTS k"), "1\nOK\n0\n");
   });
