@@ -370,6 +370,21 @@ describe("the page of a collection, in the single tree", () => {
     assert.deepEqual(await client.hgetall("prefs"), { note: "two\nlines" });
   });
 
+  it("takes back the deletion of a row with Ctrl+Z, straight after its dialog", async () => {
+    await client.hset("lodger", { name: "Ada", city: "Oslo" });
+    await goTo("lodger");
+    await cell("Oslo").click();
+    await workbench.page.keyboard.press("Delete");
+    await workbench.dialog("Delete");
+    await panel.button("Undo").waitFor();
+    await eventually("the focus in the page", () =>
+      panel.frame.locator("body").evaluate((body) => body.ownerDocument.hasFocus()),
+    );
+    await workbench.page.keyboard.press("ControlOrMeta+z");
+    await cell("Oslo").waitFor();
+    assert.equal(await client.hget("lodger", "city"), "Oslo");
+  });
+
   it("opens a long element of a moving list in the editor, and saves it", async () => {
     const job = (note: string) => JSON.stringify({ ...(note.includes("\n") && { pad: "x".repeat(2_001) }), note });
     // A list of this length is not followed, so its row keeps the old index.

@@ -75,7 +75,7 @@ describe("Undo in the workbench", () => {
     view = await workbench.view("Redis", { alone: true });
     await view.expand("live", "db0");
     await view.menu(["live", "db0", "secret"], "Delete…");
-    assert.match(await confirm("undo-production", "Delete with Undo"), /db0\?\s+This cannot be undone\. Values from/);
+    assert.match(await confirm("undo-production", "Delete with Undo"), /db0\?\s+“Delete” cannot be undone\./);
     await workbench.quickInput.answer("live");
     await workbench.dismiss("secret was deleted");
     await workbench.runCommand("Cluster Observer: Delete Undo Copies…");

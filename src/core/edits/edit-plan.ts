@@ -81,7 +81,7 @@ export function planLines(plan: PlanEffects): readonly Text[] {
 }
 
 /** A few names reveal a wrong pattern or selection without opening the list. */
-function nameItems(review: EditPlan["review"]): readonly Text[] {
+export function nameItems(review: EditPlan["review"]): readonly Text[] {
   if (!review?.names) return [];
   const first = review.names
     .slice(0, MAX_PREVIEWS)

@@ -10,6 +10,8 @@ export const headSchema = v.object({
   /** The question of the plan, and the first sentence of the report, in the user's language. */
   question: v.string(),
   result: v.optional(v.string()),
+  /** The first names, if those sentences only count the items. */
+  items: v.optional(v.string()),
   /** Of the edit's first target. */
   address: v.string(),
   system: v.string(),

@@ -3,9 +3,10 @@ import { type Address, formatAddress } from "../../core/address";
 import type { AppliedEdit, EditPlan } from "../../core/contract/edit";
 import type { ExportPage, ImportInput } from "../../core/contract/transfer";
 import type { UndoCopy } from "../../core/contract/undo";
+import { nameItems } from "../../core/edits/edit-plan";
 import { CopyFailure, noUndo } from "../../core/edits/undo";
 import { isFailure } from "../../core/failure";
-import { plural, type RenderText, type Text, text } from "../../core/text";
+import { joinSentences, plural, type RenderText, type Text, text } from "../../core/text";
 import { digestRoute } from "../checkpoints/checkpoint";
 import type { Observer } from "../observer";
 import { type EditHead, type EditRecord, MemoryRecord } from "./edit-record";
@@ -44,10 +45,11 @@ export function offerUndo(host: UndoHost, at: Address, plan: EditPlan, size: "ce
   if (undo.kind === "state") return { plan: onDisk };
   if (undo.bytes > maxBytes) return { plan: isSmall ? inMemory : without(describeLimit(maxBytes)) };
   if (host.observer.profiles.byId(at.profile)?.production === false) return { plan: onDisk };
-  return isSmall ? { plan: inMemory } : { plan: without(ONLY_ON_REQUEST), withUndo: onDisk };
+  if (isSmall) return { plan: inMemory };
+  const choice = text("“{0}” cannot be undone. “{0} with Undo” first saves the values on this machine.", plan.button);
+  const summary = plan.summary ? joinSentences(choice, plan.summary) : choice;
+  return { plan: { ...plan, undo: undefined, summary }, withUndo: onDisk };
 }
-
-const ONLY_ON_REQUEST = text("Values from production are saved on this machine only if you choose “with Undo”.");
 
 function keepCopy(host: UndoHost, at: Address, plan: EditPlan, begin: (head: EditHead) => EditRecord): EditPlan {
   const { observer, say } = host;
@@ -58,6 +60,7 @@ function keepCopy(host: UndoHost, at: Address, plan: EditPlan, begin: (head: Edi
         version: 1,
         editedAt: Date.now(),
         question: say(plan.question),
+        items: nameItems(plan.review).map(say)[0],
         address: formatAddress(at),
         system: observer.connection(at)?.system ?? "",
         route: digestRoute(observer, at),

@@ -44,15 +44,14 @@ export async function undoAnEdit(
 }
 
 function listEdit({ services: { observer }, editor }: FeatureHost, record: FolderRecord): ListedEdit[] {
-  const { question, result, address, editedAt, state } = record.head;
+  const { question, result, items, address, editedAt, state } = record.head;
   const at = parseAddress(address);
   if (!at) return [];
   const note = { finished: undefined, unfinished: text("did not finish"), partlyUndone: text("partly undone") }[state];
   return [
     {
       ...describe(result ?? question, `${at.profile} › ${at.connection}`, editedAt, note),
-      // The result of an edit of many items only counts them.
-      detail: result && escapeMarkup(question),
+      detail: items && escapeMarkup(items),
       undo: async () =>
         (await editor.askToAllow(at)) &&
         editor.runPlan(UNDOING, at, (_progress, signal) => planUndo(observer, record, signal)),

@@ -69,6 +69,8 @@ export interface TabKind<S> {
    * @param snapshot the one that the panel shows, since the user's decision is based on it
    */
   act(action: string, row: string, connection: Address, snapshot: S | undefined, reader: LocaleContext): Promise<void>;
+  /** The actions that edit data. The page takes the focus back after their dialogs, so that Ctrl+Z reaches it. */
+  readonly editActions?: readonly string[];
   /** Plans, confirms and saves what was typed into a cell. Resolves with true if it was saved. */
   edit?(edit: CellEdit, connection: Address, snapshot: S): Promise<boolean>;
   /** The same for what was typed into `Frame.newRow`. */

@@ -270,7 +270,11 @@ export class PanelController<S> {
     if (linked) this.host.attempt(() => this.host.openDocument(linked));
     else if (action === OFFER_MAPPING) this.host.attempt(() => this.offerMapping(row));
     else if (action === OPEN_RULE) this.host.attempt(() => this.host.openRule(row));
-    else this.host.attempt(() => this.kind.act(action, row, this.connection, snapshot, this.view().reader));
+    else
+      this.host.attempt(async () => {
+        await this.kind.act(action, row, this.connection, snapshot, this.view().reader);
+        if (this.kind.editActions?.includes(action)) this.host.refocus?.();
+      });
   }
 
   private async offerMapping(row: string): Promise<void> {

@@ -9,7 +9,7 @@ export function LastEdit({ model, frame: { lastEdit } }: PanelProps) {
     const onKeyDown = (event: KeyboardEvent) => {
       const { key, target, ctrlKey, metaKey, shiftKey, altKey } = event;
       const isUndo = key.toLowerCase() === "z" && (ctrlKey || metaKey) && !shiftKey && !altKey;
-      if (!isUndo || !(target instanceof Element) || !target.matches(".list table")) return;
+      if (!isUndo || !(target instanceof Element) || target.matches("input, textarea")) return;
       // VS Code listens at the window, and would undo the typing in the search box.
       event.stopPropagation();
       event.preventDefault();

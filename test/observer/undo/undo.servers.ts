@@ -79,7 +79,8 @@ describe("the copies of edits", () => {
     await undos.apply(ROOT, await planUsers());
     await client.set("user:1", "theirs");
     await undos.undoLast();
-    assert.equal((await undos.store.list())[0]?.head.state, "partlyUndone");
+    const { state, items } = (await undos.store.list())[0]?.head ?? {};
+    assert.deepEqual([state, items], ["partlyUndone", "Keys to delete: user:1, user:2"]);
     await client.del("user:1");
     await undos.undoLast();
     assert.deepEqual([await client.mget("user:1", "user:2"), listFolders()], [["a", "b"], []]);
@@ -135,7 +136,7 @@ describe("the copies of edits", () => {
   it("have values from production only on request, and a cell's only in memory", async () => {
     profile.changeProfile({ production: true });
     const plain = undos.offer(ROOT, await plan("delete", keyAt(0, "user:1"))).plan;
-    assert.match(planned(plain), /\?\nThis cannot be undone\. Values from production/);
+    assert.match(planned(plain), /\?\n“Delete” cannot be undone\. “Delete with Undo” first saves/);
     assert.equal((await apply(plain)).undo, undefined);
     await client.hset("h", "f", "old");
     const { entries } = await profile.call.observer.entries(keyAt(0, "h"), {}, NEVER);

@@ -107,7 +107,7 @@ export const permissionSetting: HdfsEditKind = {
         await journal.close();
         const changed =
           changes.length === 1 ? showPath(first.target.path) : portion(tally.succeeded, changes.length, "entries");
-        const done = [text("Set the permission of {0}.", changed)];
+        const done = [text("Changed the permission of {0}.", changed)];
         return tally.outcome(tally.succeeded ? done : []);
       },
     };

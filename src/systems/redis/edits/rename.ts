@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { child } from "../../../core/address";
 import { utf8 } from "../../../core/bytes";
 import type { UndoCopy } from "../../../core/contract/undo";
-import { knownLoss, NO_LOSS } from "../../../core/edits/edit-plan";
+import { NO_LOSS, obviousLoss } from "../../../core/edits/edit-plan";
 import { Failure, hasCode } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { invalid, required, unsure } from "../../kit/edits";
@@ -52,19 +52,22 @@ export const renaming: RedisEditKind = {
     const replaced = await readStored(createReader(context, target));
     return {
       question: replaced
-        ? text("Rename {0} to {1}, and replace the key of that name?", was, will)
+        ? text("Rename {0} to {1}, and replace the existing {1} ({2})?", was, will, storedText(replaced))
         : text("Rename {0} to {1}?", was, will),
       ...(replaced && { undo: await measureKeys(context, [source, target]) }),
-      destroys: replaced ? knownLoss(text("Deletes {0} ({1}).", will, storedText(replaced))) : NO_LOSS,
+      destroys: replaced ? obviousLoss(text("Deletes {0} ({1}).", will, storedText(replaced))) : NO_LOSS,
       sideEffects: [],
       writes: [],
       compared: [{ label: text("Name"), bytes: to, source: { ...keyValue(to), role: "header" }, replaces: key }],
-      warnings: [text("Programs that use the old name will no longer find it.")],
-      detail: [text("Its value and time to live are unchanged.")],
+      warnings: replaced ? [] : [text("Programs that use the old name will no longer find it.")],
+      detail: replaced ? [] : [text("Its value and time to live are unchanged.")],
       button: replaced ? text("Replace") : text("Rename"),
       async run(context, _progress, copy) {
         await (replaced ? renameOver(context, source, target, replaced, copy) : renameToFree(context, source, to));
-        const outcome = keyChanged(context, source, text("Renamed {0} to {1}.", was, will));
+        const done = replaced
+          ? text("Renamed {0} to {1}, and replaced the earlier {1}.", was, will)
+          : text("Renamed {0} to {1}.", was, will);
+        const outcome = keyChanged(context, source, done);
         return { ...outcome, changed: changedBy(context, database, [key, to]), reveal: child(database, to) };
       },
     };

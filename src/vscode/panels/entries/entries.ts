@@ -179,6 +179,7 @@ function entriesPanel(context: FeatureContext, open: OpenPages, form: PreferredF
     readCell: readEntryCell,
     listMatches: (snapshot, view) =>
       listEntryMatches(snapshot, view, (request, signal) => observer.entries(view.connection, request, signal)),
+    editActions: ["delete", "undo", "setTtl", "deleteKey"],
     async act(action, id, address, snapshot, { timeZone }) {
       const page = open.get(formatAddress(address));
       const list = page?.entries.list;

@@ -317,7 +317,7 @@ describe("the undo of Redis edits", () => {
     it("brings back both keys", async () => {
       const before = digest();
       const plan = await editor.plan("rename", keyAt(0, "from"), { name: "to" });
-      assert.match(planned(plan), /replace the key of that name\?\nDeletes to \(list with 2 elements\)/);
+      assert.match(planned(plan), /^Rename from to to, and replace the existing to \(list with 2 elements\)\?$/);
       const outcome = await apply(plan);
       assert.deepEqual([await client.keys("*"), await client.get("to")], [["to"], "moved"]);
       await applyUndoOf(outcome);

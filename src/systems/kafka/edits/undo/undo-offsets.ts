@@ -36,7 +36,7 @@ export async function draftOffsetsUndo(
       quantity(undoable.length, "partitions"),
     ),
     destroys: undoable.some(({ after }) => after)
-      ? oldValueLoss(text("The offsets that the edit has committed are overwritten."))
+      ? oldValueLoss(text("Only the offsets that the edit has committed are replaced."))
       : ONLY_ADDS,
     sideEffects: warnOfHiddenConsumers(
       all.flatMap(({ group, undoable }) => (group && undoable.length ? group.listing : [])),
