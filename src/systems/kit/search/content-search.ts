@@ -156,8 +156,14 @@ export class ContentSearch {
     );
   }
 
-  private toReading({ mask, matchesName }: SearchFilter): Reading {
-    return { session: this.session, node: this.node, mask, isTextSearch: !mask && matchesName !== undefined };
+  private toReading({ mask, matchesName, text: wanted }: SearchFilter): Reading {
+    return {
+      session: this.session,
+      node: this.node,
+      mask,
+      isTextSearch: !mask && matchesName !== undefined,
+      textLength: wanted?.length,
+    };
   }
 
   private async readFirst(request: SearchRequest, signal: AbortSignal): Promise<Part> {

@@ -10,10 +10,10 @@ import { detectEncoding } from "../../../decoders/tables/text/encoding";
 import { type Content, textPartContent } from "./items";
 import { PART_BYTES, type Part, type Reading } from "./reading";
 
-/** characters of a part that are searched again with the next one, for a match that spans both */
-const OVERLAP = 16 * 1024;
-/** UTF-8 of this size has more characters than the overlap. */
-const OVERLAP_BYTES = 3 * OVERLAP + 3;
+/** The fewest characters of a part that are searched again with the next one, for a match that spans both. */
+const MIN_OVERLAP = 16 * 1024;
+/** The most characters that a stored form has for one of the searched text: `%E6%9D%8E` for `李`. */
+const MAX_ESCAPE_LENGTH = 9;
 /** Max bytes of a file for one request. Reads grow to it, so that an early match costs little. */
 const MAX_READ_BYTES = 8 * PART_BYTES;
 /** bytes from which an encoding is detected */
@@ -63,10 +63,12 @@ async function readFileChunks(reading: Reading, offset: number, signal: AbortSig
 /**
  * Reads a text of any size. From the first chunk that is not UTF-8, it is read in the detected encoding too: one stray
  * byte must not hide the UTF-8 around it.
+ * @param textLength the length of the searched text, which may span several parts
  * @param encoding set if it is known from a rule or a byte order mark
  */
-export function readText(first: Chunk, encoding?: string): Part {
-  const streams = [new TextStream(encoding ?? "utf-8")];
+export function readText(first: Chunk, textLength = 0, encoding?: string): Part {
+  const overlap = Math.max(MIN_OVERLAP, MAX_ESCAPE_LENGTH * textLength);
+  const streams = [new TextStream(encoding ?? "utf-8", overlap)];
   /** the last bytes of the previous chunk, if they may be the beginning of a character */
   let rest: Uint8Array = new Uint8Array();
   const read = ({ bytes, at, next }: Chunk): Part => {
@@ -74,7 +76,7 @@ export function readText(first: Chunk, encoding?: string): Part {
     const whole = next ? all.subarray(0, withoutCutCharacter(all)) : all;
     const isOther = encoding === undefined && streams.length === 1 && !isUtf8(whole);
     const detected = isOther ? detectLegacyEncoding(whole) : undefined;
-    if (detected) streams.unshift(new TextStream(detected, streams[0]?.tail));
+    if (detected) streams.unshift(new TextStream(detected, overlap, streams[0]?.tail));
     rest = all.subarray(whole.length);
     const isValid = encoding === undefined && streams.length === 1 && !isOther;
     return {
@@ -101,6 +103,7 @@ class TextStream {
 
   constructor(
     encoding: string,
+    private readonly overlap: number,
     public tail = "",
   ) {
     this.decoder = new TextDecoder(encoding);
@@ -108,15 +111,17 @@ class TextStream {
 
   /** Takes valid UTF-8 without decoding it. Undefined if it is short, or may begin with a byte order mark. */
   pushUtf8(bytes: Buffer): Content | undefined {
-    if (!this.tail || bytes.length < OVERLAP_BYTES) return undefined;
-    const content = new Utf8Part(Buffer.from(this.tail), bytes);
-    this.tail = bytes.toString("utf8", bytes.length - OVERLAP_BYTES).slice(-OVERLAP);
+    // UTF-8 of this size has more characters than the overlap.
+    const seamBytes = 3 * this.overlap + 3;
+    if (!this.tail || bytes.length < seamBytes) return undefined;
+    const content = new Utf8Part(Buffer.from(this.tail), bytes, seamBytes);
+    this.tail = bytes.toString("utf8", bytes.length - seamBytes).slice(-this.overlap);
     return content;
   }
 
   push(bytes: Uint8Array): string {
     const content = this.tail + this.decoder.decode(bytes, { stream: true });
-    this.tail = content.slice(-OVERLAP);
+    this.tail = content.slice(-this.overlap);
     return content;
   }
 }
@@ -130,6 +135,7 @@ class Utf8Part implements Content {
   constructor(
     private readonly overlap: Buffer,
     private readonly own: Buffer,
+    private readonly seamBytes: number,
   ) {}
 
   get bytes(): Buffer {
@@ -146,7 +152,7 @@ class Utf8Part implements Content {
     if (!wanted || !literal) return false;
     // The literal does not cover these forms.
     const others = ["\\u", ...listIdEncodings(wanted).map(({ bytes }) => bytes)];
-    const seam = Buffer.concat([this.overlap, this.own.subarray(0, OVERLAP_BYTES)]);
+    const seam = Buffer.concat([this.overlap, this.own.subarray(0, this.seamBytes)]);
     return [seam, this.own].every((bytes) => literal.next(bytes, 0) < 0 && !others.some((one) => bytes.includes(one)));
   }
 

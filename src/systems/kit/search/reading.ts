@@ -55,6 +55,8 @@ export interface Reading {
   readonly node: Pick<Node, "address" | "size" | "modified" | "tabular">;
   /** true for a plain text search, which can match one part without the rest of the value */
   readonly isTextSearch: boolean;
+  /** The length of the text that such a search looks for. */
+  readonly textLength?: number;
   /** True: each row of a file is an item, as in a count. */
   readonly wantsRows?: boolean;
   readonly mask?: SearchMask;

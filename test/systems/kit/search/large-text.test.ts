@@ -1,8 +1,11 @@
 import assert from "node:assert/strict";
+import { type Address, root } from "../../../../src/core/address";
+import type { SearchHit } from "../../../../src/core/contract/search";
 import { compileFilter } from "../../../../src/features/search/filter";
+import { ContentSearch } from "../../../../src/systems/kit/search/content-search";
 import { namedItem } from "../../../../src/systems/kit/search/items";
 import { type Chunk, readText } from "../../../../src/systems/kit/search/read-text";
-import type { Part } from "../../../../src/systems/kit/search/reading";
+import type { Part, SearchedSession } from "../../../../src/systems/kit/search/reading";
 import { NEVER } from "../../../support/session";
 
 const CHUNK = 70_000;
@@ -36,5 +39,22 @@ describe("a search of a large text", () => {
           }
         assert.ok(seen.matched > 0 && seen.skipped > 1, JSON.stringify(seen));
       }
+    });
+
+  for (const stored of ["as it is", "in escapes"])
+    it(`finds a text that is longer than a part, and stored ${stored}`, async () => {
+      const text = Array.from({ length: 20_000 }, (_, n) => `李${n}`).join("");
+      const written = stored === "as it is" ? text : text.replaceAll("李", "\\u674e");
+      const bytes = Buffer.from(`${"- ".repeat(30_000)}${written} -`);
+      const session = {
+        read: async ({ part = "0" }: Address) => {
+          const end = Number(part) + CHUNK;
+          return { bytes: bytes.subarray(Number(part), end), next: end < bytes.length ? `${end}` : undefined };
+        },
+      } as unknown as SearchedSession;
+      const search = new ContentSearch(session, { address: root("p", "redis") }, Buffer.from("k"));
+      const hits: SearchHit[] = [];
+      while (!search.isDone) await search.next({ filter: compileFilter({ text }), limit: 1 }, NEVER, hits);
+      assert.equal(hits.length, 1);
     });
 });
