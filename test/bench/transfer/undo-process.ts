@@ -39,7 +39,9 @@ async function main([folder = "", url, pattern = ""]: readonly string[]): Promis
   const peakMB = process.resourceUsage().maxRSS / 1024;
   const figures = { ms, cpuMs: (user + system) / 1_000, peakMB, addedMB: peakMB - idleBytes / 2 ** 20 };
   const undo = outcome?.undo;
-  return undo ? { ...figures, undoMs: (await timed(async () => (await undo(signal)).apply(() => {}, signal))).ms } : figures;
+  return undo
+    ? { ...figures, undoMs: (await timed(async () => (await undo(signal)).apply(() => {}, signal))).ms }
+    : figures;
 }
 
 main(process.argv.slice(2)).then((figures) => process.stdout.write(JSON.stringify(figures), () => process.exit()));

@@ -61,7 +61,12 @@ export async function deleteChecked(
   const { outcome, results } = await runKeyChange(
     context,
     keys,
-    { ...change, joinsKeys: true, passesByName: () => false, test: (batch) => testSaved(context, batch, { check, saved, unsaved }) },
+    {
+      ...change,
+      joinsKeys: true,
+      passesByName: () => false,
+      test: (batch) => testSaved(context, batch, { check, saved, unsaved }),
+    },
     ({ text, fraction = 0 }) => progress({ text, fraction: (1 + fraction) / 2 }),
   );
   const except = keys.flatMap((key) => (mayBeChanged(results.get(key)) ? [] : (saved.find(key)?.index ?? [])));

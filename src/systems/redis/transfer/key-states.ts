@@ -107,11 +107,12 @@ class ValueDigest {
   }
 
   private addPiece(piece: string, { isFirst, more }: KeyLine): void {
-    // A call of the hash function costs more than mixing in a short string.
-    if (isFirst && !more && piece.length <= MAX_MIXED_LENGTH) return this.mixIn(piece);
     if (isFirst && more) this.pieces = createHash("sha256");
     this.pieces?.update(piece);
-    if (!more) this.mixIn(this.pieces?.digest("binary") ?? hash("sha256", piece, "binary"));
+    if (more) return;
+    // A call of the hash function costs more than mixing in a short string.
+    const isShort = piece.length <= MAX_MIXED_LENGTH;
+    this.mixIn(this.pieces?.digest("binary") ?? (isShort ? piece : hash("sha256", piece, "binary")));
   }
 
   /** The time of a delivery is left out: an export derives it from an idle time, which is not always exact. */
