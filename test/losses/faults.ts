@@ -8,7 +8,7 @@ const MAX_EXCHANGES = { plan: 150, confirmation: 150, writes: 20 };
 /** The longest time before the user cancels. */
 const MAX_DELAY_MS = { plan: 1_000, confirmation: 1_000, writes: 200 };
 /** The longest time for which a cut server stays unreachable. */
-const OUTAGE_MS = 300;
+export const OUTAGE_MS = 300;
 
 export interface RunningFault {
   /** Tells it that the product has begun to write. */

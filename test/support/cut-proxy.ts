@@ -7,6 +7,9 @@ export class CutProxy {
   port = 0;
   /** true from the cut until `restore` */
   isCut = false;
+  /** Sees each chunk before it is passed on. If it returns a promise, all traffic waits for that. */
+  onChunk: ((chunk: Buffer, isRequest: boolean) => Promise<void> | undefined) | undefined;
+  private held: Promise<void> | undefined;
   private stepsLeft = Number.POSITIVE_INFINITY;
   private staysDown = true;
   private readonly sockets = new Set<Socket>();
@@ -55,7 +58,8 @@ export class CutProxy {
     await once(this.server.close(), "close");
   }
 
-  private cut(): void {
+  /** Cuts all connections now. */
+  cut(): void {
     this.isCut = true;
     for (const socket of this.sockets) socket.destroy();
   }
@@ -77,7 +81,11 @@ export class CutProxy {
       from.on("data", (chunk) => {
         if (sender !== from && this.stepsLeft-- === 0) return this.cut();
         sender = from;
-        to.write(chunk);
+        this.held ??= this.onChunk?.(chunk, from === client)?.finally(() => {
+          this.held = undefined;
+        });
+        if (this.held) void this.held.then(() => to.write(chunk));
+        else to.write(chunk);
       });
     }
   }

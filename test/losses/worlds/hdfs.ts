@@ -7,15 +7,16 @@ import { Files, forEach } from "../../systems/hdfs/files";
 import { BUSY, type Elements, QUIET } from "../snapshot";
 import { type Area, RENAMED, type World } from "../world";
 
-interface FileStatus {
+export interface FileStatus {
   readonly pathSuffix: string;
   readonly type: "FILE" | "DIRECTORY";
   readonly fileId: number;
   readonly length: number;
   readonly childrenNum: number;
+  readonly permission: string;
 }
 
-const USER = `losses-${process.pid}`;
+export const USER = `losses-${process.pid}`;
 /** It has the areas, and the user's trash. */
 const HOME = ["user", USER];
 const DIRECTORIES = ["logs", "day=1", "day=1/北京 a+b%"];
@@ -24,9 +25,14 @@ const DIRECTORY: Elements = ["directory"];
 const MANY_ENTRIES = 1_050;
 
 /** A copy has the name of its source, so each area is a directory `data` in a parent of its own. */
-const locate = (area: Area, name = ""): string[] => [...HOME, area, "data", ...name.split("/").filter(Boolean)];
+export const locate = (area: Area, name = ""): string[] => [...HOME, area, "data", ...name.split("/").filter(Boolean)];
 
-export async function startHdfsWorld(): Promise<World> {
+interface HdfsWorld extends World {
+  readonly files: Files;
+  list(area: Area, directory: string): Promise<readonly FileStatus[]>;
+}
+
+export async function startHdfsWorld(): Promise<HdfsWorld> {
   const { hdfs } = servers();
   const files = new Files(hdfs);
   const proxy = await new CutProxy(Number(new URL(hdfs.url).port)).start();
@@ -46,11 +52,15 @@ export async function startHdfsWorld(): Promise<World> {
   const write = (random: Random, name: string, user = USER) =>
     files.write(locate("main", name), makeContent(random), { "user.name": user });
 
-  async function readBelow(area: Area, directory: string, items: Map<string, Elements>): Promise<void> {
+  async function list(area: Area, directory: string): Promise<readonly FileStatus[]> {
     const listing = (await ask("GET", locate(area, directory), "LISTSTATUS")) as {
       FileStatuses: { FileStatus: FileStatus[] };
     };
-    for (const { pathSuffix, type, fileId, length, childrenNum } of listing.FileStatuses.FileStatus) {
+    return listing.FileStatuses.FileStatus;
+  }
+
+  async function readBelow(area: Area, directory: string, items: Map<string, Elements>): Promise<void> {
+    for (const { pathSuffix, type, fileId, length, childrenNum } of await list(area, directory)) {
       const [name, version] = [`${directory}/${pathSuffix}`, `${fileId} ${length}`];
       if (type === "FILE" && !digests.has(version))
         digests.set(version, hash("sha1", await files.content(...locate(area, name))));
@@ -64,6 +74,8 @@ export async function startHdfsWorld(): Promise<World> {
     kind: "files",
     connection: { url: `http://127.0.0.1:${proxy.port}`, user: USER },
     proxy,
+    files,
+    list,
     faults: {
       async denied(random) {
         const path = random.pick([locate("copy"), ...DIRECTORIES.map((name) => locate("main", name))]);

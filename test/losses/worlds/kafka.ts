@@ -1,5 +1,5 @@
 import { hash } from "node:crypto";
-import { type Consumer, type KafkaMessage, type Message, Partitioners } from "kafkajs";
+import { type Admin, type Consumer, type Kafka, type KafkaMessage, type Message, Partitioners } from "kafkajs";
 import { newTopics } from "../../../dev/servers/new-topics";
 import { servers } from "../../../dev/servers/shared";
 import { commit } from "../../../dev/shop/commit";
@@ -11,13 +11,13 @@ import { BUSY, type Elements, QUIET } from "../snapshot";
 import { type Area, OFFSET, type World } from "../world";
 
 const AREAS: readonly Area[] = ["main", "copy", "proof"];
-const PARTITIONS = [0, 1, 2];
+export const PARTITIONS = [0, 1, 2];
 /** The groups without members. The last one has no offsets until a run commits some. */
-const GROUPS = ["billing", QUIET, "late"];
-const TOPIC_RESOURCE = 2;
-const KEEP_FOREVER = { name: "retention.ms", value: "-1" };
+export const GROUPS = ["billing", QUIET, "late"];
+export const TOPIC_RESOURCE = 2;
+export const KEEP_FOREVER = { name: "retention.ms", value: "-1" };
 
-export async function startKafkaWorld(): Promise<World> {
+export async function startKafkaWorld(): Promise<World & { readonly client: Kafka; readonly admin: Admin }> {
   const { brokers } = servers().kafka;
   const client = createShopClient(brokers);
   const admin = client.admin();
@@ -68,6 +68,8 @@ export async function startKafkaWorld(): Promise<World> {
     kind: "log",
     connection: { brokers: [via], hostMap: { [`localhost:${port}`]: via, [`127.0.0.1:${port}`]: via } },
     proxy,
+    client,
+    admin,
     faults: {
       async denied(random) {
         const configure = (...configEntries: { name: string; value: string }[]) =>

@@ -8,10 +8,10 @@ import { takeSnapshot } from "../../systems/redis/transfer/snapshot";
 import { BUSY, type Elements, EXPIRY, QUIET, type Snapshot } from "../snapshot";
 import { type Activity, type Area, LEADERBOARD, LIVE, type World } from "../world";
 
-type Command = readonly [name: string, ...args: (string | number | Buffer)[]];
+export type Command = readonly [name: string, ...args: (string | number | Buffer)[]];
 
 const DATABASES: Readonly<Record<Area, number>> = { main: 0, copy: 1, proof: 2 };
-const DAY_S = 86_400;
+export const DAY_S = 86_400;
 /** The untouched members of each live collection. They take several pages. */
 const MEMBERS = 6_000;
 const BUSY_MEMBERS = 100;
@@ -28,12 +28,14 @@ const DENIABLE = [
   ["multi"],
 ];
 
-const toKey = (name: string): Buffer => Buffer.from(name, "latin1");
-const times = <T>(length: number, make: (index: number) => T): T[] => Array.from({ length }, (_, at) => make(at));
+export const toKey = (name: string): Buffer => Buffer.from(name, "latin1");
+export const times = <T>(length: number, make: (index: number) => T): T[] =>
+  Array.from({ length }, (_, at) => make(at));
 
-export async function startRedisWorld(): Promise<World> {
+/** @param program another server than the machine's own */
+export async function startRedisWorld(program?: string): Promise<World & { readonly main: Redis }> {
   // The product is the default user, so a denied command does not affect the test's own clients.
-  const server = await ownServer(["--user", "judge", "on", ">losses-judge", "~*", "&*", "+@all"]);
+  const server = await ownServer(["--user", "judge", "on", ">losses-judge", "~*", "&*", "+@all"], "redis", program);
   const proxy = await new CutProxy(server.port).start();
   const connect = (area: Area) =>
     new Redis(server.port, "127.0.0.1", { db: DATABASES[area], username: "judge", password: "losses-judge" });
@@ -52,6 +54,7 @@ export async function startRedisWorld(): Promise<World> {
     kind: "items",
     connection: { url: `redis://127.0.0.1:${proxy.port}` },
     proxy,
+    main,
     faults: {
       async denied(random) {
         await main.call("ACL", "SETUSER", "default", ...random.pick(DENIABLE).map((command) => `-${command}`));
@@ -87,13 +90,13 @@ export async function startRedisWorld(): Promise<World> {
 }
 
 /** @param tolerated matches the errors that a fault causes */
-async function sendAll(client: Redis, commands: readonly Command[], tolerated?: RegExp): Promise<void> {
+export async function sendAll(client: Redis, commands: readonly Command[], tolerated?: RegExp): Promise<void> {
   const pipeline = client.pipeline();
   for (const [name, ...args] of commands) pipeline.call(name, args);
   for (const [error] of (await pipeline.exec()) ?? []) if (error && !tolerated?.test(error.message)) throw error;
 }
 
-interface StoredKey {
+export interface StoredKey {
   readonly type: string;
   readonly days: number | null;
   readonly value: unknown;

@@ -1,0 +1,132 @@
+// The steps of a seed: edits, writes of a second client to their targets, and the undo of any earlier edit.
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { Random } from "../../support/random";
+import { AppliedEdit } from "./applied-edit";
+import { type Attempt, attempt, type Disturbance } from "./attempt";
+import type { ChosenEdit, Editable } from "./editable";
+import { type Call, listCopies } from "./editor";
+import { MORTAL, type State } from "./state";
+
+const MAX_RESPONSE_LENGTH = 300;
+
+/** Tries each kind of edit once, in a random order. If a promise is broken, returns the steps with their violations. */
+export async function tryEdits(seed: number, editable: Editable): Promise<string | undefined> {
+  const random = new Random(seed);
+  const trial = new EditTrial(editable);
+  try {
+    await editable.fill(new Random(random.seed()));
+    const order = editable.edits.map((choose) => ({ choose, seed: random.seed() })).sort((a, b) => a.seed - b.seed);
+    for (const { choose, seed } of order) {
+      const own = new Random(seed);
+      const chosen = choose(own, await editable.read());
+      if (!chosen) continue;
+      const edit = await trial.edit(chosen, own);
+      if (own.chance(0.35)) await trial.write(edit.chosen, own);
+      if (own.chance(0.7)) await trial.undoOften(edit, own);
+      if (own.chance(0.3)) await trial.undoOften(own.pick(trial.edits), own);
+    }
+    // This shows what each remaining copy has.
+    for (const edit of trial.edits.toReversed()) await trial.undo(edit, random, undefined);
+  } catch (error) {
+    trial.report([`${error instanceof Error ? error.stack : error}`]);
+  } finally {
+    rmSync(trial.folder, { recursive: true, force: true });
+  }
+  const head = `Seed ${seed}. To replay it: CLUSTER_OBSERVER_LOSSES_SEEDS=${seed} npm run test:losses`;
+  return trial.hasFailed ? [head, ...trial.lines].join("\n") : undefined;
+}
+
+class EditTrial {
+  readonly folder = mkdtempSync(join(tmpdir(), "cluster-observer-losses-"));
+  readonly edits: AppliedEdit[] = [];
+  readonly lines: string[] = [];
+  hasFailed = false;
+
+  constructor(private readonly editable: Editable) {}
+
+  async edit(chosen: ChosenEdit, random: Random): Promise<AppliedEdit> {
+    const known = await listCopies(this.folder);
+    const finish = await chosen.prepare?.();
+    const title = `edit ${this.edits.length + 1}: ${chosen.title}`;
+    const made = await this.call(title, chosen, chosen.request, random, this.chooseDisturbance(random));
+    await finish?.();
+    const listed = await listCopies(this.folder);
+    const edit = new AppliedEdit(
+      chosen,
+      made,
+      listed.find((copy) => !known.includes(copy)),
+    );
+    this.edits.push(edit);
+    this.report(edit.judgeEdit());
+    assert.ok(
+      known.every((copy) => listed.includes(copy)),
+      "An earlier copy is no longer listed.",
+    );
+    return edit;
+  }
+
+  async undoOften(edit: AppliedEdit, random: Random): Promise<void> {
+    await this.undo(edit, random, this.chooseDisturbance(random));
+    if (random.chance(0.25)) await this.write(edit.chosen, random);
+    if (random.chance(0.6)) await this.undo(edit, random, undefined);
+  }
+
+  async undo(edit: AppliedEdit, random: Random, disturbance: Disturbance | undefined): Promise<void> {
+    const { copy, chosen } = edit;
+    // The step's other choices must not depend on whether the copy is listed.
+    const own = new Random(random.seed());
+    if (!copy || !(await listCopies(this.folder)).includes(copy)) return;
+    const title = `undo ${this.edits.indexOf(edit) + 1}`;
+    const made = await this.call(title, chosen, { kind: "undo", copy }, own, disturbance);
+    this.report(edit.judgeUndo(made, (await listCopies(this.folder)).includes(copy)));
+  }
+
+  /** The second client writes to some targets of an edit. */
+  async write({ targets, parts }: ChosenEdit, random: Random, present?: State): Promise<void> {
+    const own = new Random(random.seed());
+    const state = present ?? (await this.editable.read());
+    const names = own.sample(
+      targets.filter((name) => !name.startsWith(MORTAL)),
+      1 + own.below(3),
+    );
+    for (const name of names) await this.editable.write(own, name, state, parts);
+    this.lines.push(`${present ? "    " : ""}second client: ${names.join(", ")}`);
+  }
+
+  report(violations: readonly string[]): void {
+    this.hasFailed ||= violations.length > 0;
+    this.lines.push(...violations.map((violation) => `    ✗ ${violation}`));
+  }
+
+  private chooseDisturbance(random: Random): Disturbance | undefined {
+    const kinds = ["cut", "cut", "canceled", "killed", "writer", "writer", "writer"] as const;
+    // The denials of the other worlds concern imports.
+    const denied = this.editable.world.kind === "items" ? (["denied"] as const) : [];
+    return random.chance(0.65) ? random.pick([...kinds, ...denied]) : undefined;
+  }
+
+  private async call(
+    title: string,
+    chosen: ChosenEdit,
+    request: Call["request"],
+    random: Random,
+    disturbance: Disturbance | undefined,
+  ): Promise<Attempt> {
+    const { editable, folder } = this;
+    const { system, connection } = editable.world;
+    const own = new Random(random.seed());
+    this.lines.push(title);
+    const made = await attempt(
+      editable,
+      { system, connection, folder, request },
+      { random: own, disturbance },
+      (state) => this.write(chosen, own, state),
+    );
+    const said = made.report?.sentences.join(" ").slice(0, MAX_RESPONSE_LENGTH) ?? "";
+    this.lines.push(`    → ${made.struck ? `(${made.struck}) ` : ""}${said}`);
+    return made;
+  }
+}
