@@ -326,6 +326,15 @@ describe("the undo of Redis edits", () => {
       assert.equal(await client.pttl("to"), -1);
     });
 
+    it("finishes an undo that has brought back the renamed key, but could not note that", async () => {
+      const before = digest();
+      const outcome = await edit("rename", keyAt(0, "from"), { name: "to" });
+      // This is what an undo leaves if its process ends after its first write.
+      await client.copy("to", "from");
+      await applyUndoOf(outcome);
+      assert.equal(digest(), before);
+    });
+
     for (const written of ["from", "to"])
       it(`changes neither if ${written} was written since`, async () => {
         const outcome = await edit("rename", keyAt(0, "from"), { name: "to" });

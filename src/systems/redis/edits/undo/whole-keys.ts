@@ -138,14 +138,17 @@ export async function draftRenamedKey(undo: KeysUndo, note: NoteOf<"renamed">): 
   const replaced = keys.find((key) => key !== source);
   if (!source || !replaced) throw damagedCopy();
   const left = new LeftAlone();
-  const free = note.isBack ? [] : await selectFree(context, [source], left);
-  if (!note.isBack && free.length === 0) throw left.refuse();
-  const { digest } = (await SavedKeys.open(context, items)).find(source) ?? {};
+  const saved = await SavedKeys.open(context, items);
+  // An undo that was cut off may have put the key back without noting that.
+  const isBack = note.isBack || (await saved.compare([source]))[0];
+  const free = isBack ? [] : await selectFree(context, [source], left);
+  if (!isBack && free.length === 0) throw left.refuse();
+  const { digest } = saved.find(source) ?? {};
   const swap = await planSwap(undo, replaced, (now) => now.digest === digest, source.expiresAt);
   const names = [shownKey(source.key), shownKey(replaced.key)];
   return {
     question: text("Rename {1} back to {0}, and bring back the earlier {1}?", ...names),
-    destroys: note.isBack ? obviousLoss(text("Overwrites the current value.")) : ONLY_ADDS,
+    destroys: isBack ? obviousLoss(text("Overwrites the current value.")) : ONLY_ADDS,
     sideEffects: [],
     writes: [],
     warnings: await warnOfReturn(context, [...free, replaced]),
