@@ -94,12 +94,17 @@ export class AppliedEdit {
     const violations = spans.flatMap((span) => this.judgeWrites(span, isFaulty(attempt)));
     this.isInDoubt ||= report?.isUnconfirmed ?? true;
     const left = [...this.items].flatMap(([name, owed]) => {
-      const parts = listChangedParts(owed.before, owed.after);
+      // A collection that the second client has created again keeps its own expiry.
+      const isTheirs = this.chosen.unit === "parts" && isAbsent(owed.after) && !untouched.includes(name);
+      const parts = listChangedParts(owed.before, owed.after).filter((part) => !(isTheirs && FRAME.includes(part)));
       const change = { before: pick(owed.before, parts), after: pick(getItem(last, name), parts) };
       return isSameItem(change.before, change.after) ? [] : [[name, change] as const];
     });
     // What the second client takes during the undo may only be counted.
-    const unnamed = left.filter(([name, change]) => !attempt.struck && !isNamed(report?.sentences, name, change));
+    const unnamed = left.filter(
+      ([name, change]) =>
+        !attempt.struck && !isNamed(report?.sentences, isJoint ? this.chosen.targets.join(" ") : name, change),
+    );
     return [
       ...violations,
       ...sayOf(
@@ -139,8 +144,9 @@ export class AppliedEdit {
   private findProblem(owed: Change, change: Change, isFaulty: boolean): string | undefined {
     const { before: found, after: written } = change;
     const isByParts = this.chosen.unit === "parts";
-    // HDFS replaces a file by two renames. The next undo must bring the earlier one back.
+    // HDFS replaces a file by two renames. An undo may end between them, and the next one fills the empty path.
     if (isFaulty && "id" in found && isAbsent(written) && isSameItem(found, owed.after)) return undefined;
+    if ("id" in written && isAbsent(found) && isSameItem(written, owed.before) && "id" in owed.after) return undefined;
     if (isByParts && found[ELEMENTS] !== written[ELEMENTS] && !isSameItem(found, owed.after))
       return findListProblem(owed, change, this.isInDoubt);
     // The last entry takes its key with it, and the first one creates it.

@@ -95,7 +95,8 @@ function listFirstWrites(random: Random): readonly Command[] {
   const makeBytes = () => random.pick([random.bytes(random.spread(60)), `${STALE} ${random.seed()}`, "北京"]);
   const create = (type: (typeof TYPES)[number], key: Buffer, size: number): Command[] => {
     const names = times(size, (at) => `m${at + 100}`);
-    if (type === "string") return [["SET", key, size > 100 && random.chance(0.3) ? Buffer.alloc(300_000, random.bytes(7)) : makeBytes()]];
+    if (type === "string")
+      return [["SET", key, size > 100 && random.chance(0.3) ? Buffer.alloc(300_000, random.bytes(7)) : makeBytes()]];
     if (type === "list") return [["RPUSH", key, ...names.map((name) => (random.chance(0.3) ? "twin1" : name))]];
     if (type === "set") return [["SADD", key, ...names]];
     if (type === "zset") return [["ZADD", key, ...names.flatMap((name) => [random.below(99) / 7, name])]];
@@ -155,7 +156,7 @@ function listSecondWrites(random: Random, key: Buffer, item: Item, parts: readon
   };
   const own = writes[item.type ?? ""];
   if (!own) return [create];
-  if (random.chance(0.7)) return [random.pick(own)];
+  if (random.chance(parts.includes("expiry") ? 0.3 : 0.7)) return [random.pick(own)];
   return random.pick<readonly Command[]>([
     [["DEL", key]],
     [["DEL", key], create],
