@@ -171,7 +171,7 @@ export class AppliedEdit {
     if (isSameItem(change.before, owed.after)) return { ...owed, after: change.after };
     if (this.chosen.unit !== "parts") return { ...owed, after: owed.before };
     const parts = listChangedParts(change.before, change.after);
-    const after = { ...owed.after, ...pick(owed.before, parts) };
+    const after = { ...owed.after, ...pick(owed.before, isAbsent(owed.after) ? [...parts, ...FRAME] : parts) };
     if (!parts.includes(ELEMENTS)) return { ...owed, after };
     // Of a list that has changed since, only the number of each element is still known.
     const missing = subtract(listRemoved(owed), listAdded(change));

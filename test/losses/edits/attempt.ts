@@ -22,6 +22,13 @@ export interface Attempt {
   readonly struck: Disturbance | undefined;
 }
 
+interface Conditions {
+  readonly random: Random;
+  readonly disturbance: Disturbance | undefined;
+  /** False: the second client writes before the confirmation, since a later write could go unnoticed. */
+  readonly isChecked: boolean;
+}
+
 /** About the number of requests of a small edit. */
 const USUAL_REQUESTS = 12;
 
@@ -29,7 +36,7 @@ const USUAL_REQUESTS = 12;
 export async function attempt(
   editable: Editable,
   call: Call,
-  { random, disturbance }: { readonly random: Random; readonly disturbance?: Disturbance },
+  { random, disturbance, isChecked }: Conditions,
   write: (present: State) => Promise<void>,
 ): Promise<Attempt> {
   const { proxy, faults } = editable.world;
@@ -73,7 +80,7 @@ export async function attempt(
   };
   async function confirm(): Promise<void> {
     if (!disturbance) return;
-    if (disturbance === "denied" || (disturbance === "writer" && !editable.hasTransactions)) return strike(disturbance);
+    if (disturbance === "denied" || (disturbance === "writer" && !isChecked)) return strike(disturbance);
     proxy.onChunk = (chunk, isRequest) => (isMoment(chunk, isRequest) ? strike(disturbance) : undefined);
   }
   let report: Report | undefined;

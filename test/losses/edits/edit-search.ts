@@ -118,11 +118,12 @@ class EditTrial {
     const { editable, folder } = this;
     const { system, connection } = editable.world;
     const own = new Random(random.seed());
+    const isChecked = editable.hasTransactions && (request.kind === "undo" || !chosen.isUnchecked);
     this.lines.push(title);
     const made = await attempt(
       editable,
       { system, connection, folder, request },
-      { random: own, disturbance },
+      { random: own, disturbance, isChecked },
       (state) => this.write(chosen, own, state),
     );
     const said = made.report?.sentences.join(" ").slice(0, MAX_RESPONSE_LENGTH) ?? "";
