@@ -27,6 +27,7 @@ interface Conditions {
   readonly disturbance: Disturbance | undefined;
   /** False: the second client writes before the confirmation, since a later write could go unnoticed. */
   readonly isChecked: boolean;
+  readonly present: State;
 }
 
 /** About the number of requests of a small edit. */
@@ -36,14 +37,14 @@ const USUAL_REQUESTS = 12;
 export async function attempt(
   editable: Editable,
   call: Call,
-  { random, disturbance, isChecked }: Conditions,
+  { random, disturbance, isChecked, present }: Conditions,
   write: (present: State) => Promise<void>,
 ): Promise<Attempt> {
   const { proxy, faults } = editable.world;
   const spans: Change<State>[] = [];
   const cancellation = new AbortController();
-  const isMoment = chooseMoment(random, editable);
-  let before = await editable.read();
+  const isMoment = chooseMoment(random, editable, disturbance);
+  let before = present;
   let contested = new Set<string>();
   let struck: Disturbance | undefined;
   let striking: Promise<void> | undefined;
@@ -97,10 +98,15 @@ export async function attempt(
 }
 
 /** Most moments are just before or after a write, since few of all requests are writes. */
-function chooseMoment(random: Random, { isWrite }: Editable): (chunk: Buffer, isRequest: boolean) => boolean {
-  const countsAll = random.chance(0.35);
-  const waitsForResponse = random.chance(0.5);
-  let left = 1 + (countsAll ? random.below(USUAL_REQUESTS) : random.pick([0, 0, 0, 1]));
+function chooseMoment(
+  random: Random,
+  { isWrite }: Editable,
+  disturbance: Disturbance | undefined,
+): (chunk: Buffer, isRequest: boolean) => boolean {
+  const countsAll = random.chance(0.25);
+  // A second client does harm before a write, and a fault mostly after one.
+  const waitsForResponse = random.chance(disturbance === "writer" ? 0.1 : 0.7);
+  let left = 1 + (countsAll ? random.below(USUAL_REQUESTS) : random.pick([0, 0, 0, 0, 0, 1]));
   return (chunk, isRequest) => {
     if (isRequest && (countsAll || isWrite(chunk))) left--;
     return left <= 0 && isRequest !== waitsForResponse;

@@ -11,6 +11,11 @@ import { type Call, listCopies } from "./editor";
 import { MORTAL, type State } from "./state";
 
 const MAX_RESPONSE_LENGTH = 300;
+/**
+ * An edit meets the second client, meets a fault, or is followed by the second client's writes. They take turns, so that
+ * three seeds in a row try each with every kind of edit.
+ */
+const EPISODES = ["contested", "interrupted", "overtaken"] as const;
 
 /** Tries each kind of edit once, in a random order. If a promise is broken, returns the steps with their violations. */
 export async function tryEdits(seed: number, editable: Editable): Promise<string | undefined> {
@@ -18,15 +23,18 @@ export async function tryEdits(seed: number, editable: Editable): Promise<string
   const trial = new EditTrial(editable);
   try {
     await editable.fill(new Random(random.seed()));
-    const order = editable.edits.map((choose) => ({ choose, seed: random.seed() })).sort((a, b) => a.seed - b.seed);
-    for (const { choose, seed } of order) {
-      const own = new Random(seed);
-      const chosen = choose(own, await editable.read());
+    const order = editable.edits
+      .map((choose, at) => ({ choose, episode: EPISODES[(seed + at) % EPISODES.length], ownSeed: random.seed() }))
+      .sort((one, other) => one.ownSeed - other.ownSeed);
+    for (const { choose, episode, ownSeed } of order) {
+      const own = new Random(ownSeed);
+      const chosen = choose(own, await trial.read());
       if (!chosen) continue;
-      const edit = await trial.edit(chosen, own);
-      if (own.chance(0.35)) await trial.write(edit.chosen, own);
-      if (own.chance(0.7)) await trial.undoOften(edit, own);
-      if (own.chance(0.3)) await trial.undoOften(own.pick(trial.edits), own);
+      const disturbances = { contested: "writer", interrupted: trial.chooseFault(own), overtaken: undefined } as const;
+      const edit = await trial.edit(chosen, own, episode && disturbances[episode]);
+      if (episode === "overtaken") await trial.write(chosen, own);
+      if (own.chance(0.8)) await trial.undoOften(edit, own);
+      if (own.chance(0.2)) await trial.undoOften(own.pick(trial.edits), own);
     }
     // This shows what each remaining copy has.
     for (const edit of trial.edits.toReversed()) await trial.undo(edit, random, undefined);
@@ -44,15 +52,19 @@ class EditTrial {
   readonly edits: AppliedEdit[] = [];
   readonly lines: string[] = [];
   hasFailed = false;
+  /** The data, if nobody has written since it was read. */
+  private present: State | undefined;
 
   constructor(private readonly editable: Editable) {}
 
-  async edit(chosen: ChosenEdit, random: Random): Promise<AppliedEdit> {
+  async edit(chosen: ChosenEdit, random: Random, disturbance: Disturbance | undefined): Promise<AppliedEdit> {
     const known = await listCopies(this.folder);
     const finish = await chosen.prepare?.();
+    if (finish) this.present = undefined;
     const title = `edit ${this.edits.length + 1}: ${chosen.title}`;
-    const made = await this.call(title, chosen, chosen.request, random, this.chooseDisturbance(random));
+    const made = await this.call(title, chosen, chosen.request, random, disturbance);
     await finish?.();
+    if (finish) this.present = undefined;
     const listed = await listCopies(this.folder);
     const edit = new AppliedEdit(
       chosen,
@@ -69,7 +81,7 @@ class EditTrial {
   }
 
   async undoOften(edit: AppliedEdit, random: Random): Promise<void> {
-    await this.undo(edit, random, this.chooseDisturbance(random));
+    await this.undo(edit, random, random.chance(0.5) ? random.pick(["writer", this.chooseFault(random)]) : undefined);
     if (random.chance(0.25)) await this.write(edit.chosen, random);
     if (random.chance(0.6)) await this.undo(edit, random, undefined);
   }
@@ -87,7 +99,8 @@ class EditTrial {
   /** The second client writes to some targets of an edit. */
   async write({ targets, parts }: ChosenEdit, random: Random, present?: State): Promise<void> {
     const own = new Random(random.seed());
-    const state = present ?? (await this.editable.read());
+    const state = present ?? (await this.read());
+    this.present = undefined;
     const names = own.sample(
       targets.filter((name) => !name.startsWith(MORTAL)),
       1 + own.below(3),
@@ -101,11 +114,15 @@ class EditTrial {
     this.lines.push(...violations.map((violation) => `    ✗ ${violation}`));
   }
 
-  private chooseDisturbance(random: Random): Disturbance | undefined {
-    const kinds = ["cut", "cut", "canceled", "killed", "writer", "writer", "writer"] as const;
+  chooseFault(random: Random): Disturbance {
     // The denials of the other worlds concern imports.
     const denied = this.editable.world.kind === "items" ? (["denied"] as const) : [];
-    return random.chance(0.65) ? random.pick([...kinds, ...denied]) : undefined;
+    return random.pick(["cut", "cut", "killed", "killed", "canceled", ...denied]);
+  }
+
+  async read(): Promise<State> {
+    this.present ??= await this.editable.read();
+    return this.present;
   }
 
   private async call(
@@ -123,9 +140,10 @@ class EditTrial {
     const made = await attempt(
       editable,
       { system, connection, folder, request },
-      { random: own, disturbance, isChecked },
+      { random: own, disturbance, isChecked, present: await this.read() },
       (state) => this.write(chosen, own, state),
     );
+    this.present = made.spans.at(-1)?.after;
     const said = made.report?.sentences.join(" ").slice(0, MAX_RESPONSE_LENGTH) ?? "";
     this.lines.push(`    → ${made.struck ? `(${made.struck}) ` : ""}${said}`);
     return made;

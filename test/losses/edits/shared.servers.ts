@@ -20,7 +20,7 @@ describe("random edits of Kafka and HDFS and their undo", () => {
   after(() => Promise.all(editables.map(({ world }) => world.stop())));
 
   searchSeeds(
-    [1, 2],
+    [1, 2, 3, 4, 5, 6],
     (seed) => SYSTEMS.slice(seed % 2, (seed % 2) + 1),
     (seed) => tryEdits(seed, editables[seed % 2] as Editable),
   );

@@ -130,7 +130,7 @@ function listSecondWrites(random: Random, key: Buffer, item: Item, parts: readon
   const edited = parts.flatMap((part) => (part.startsWith(ENTRY) ? part.slice(ENTRY.length) : []));
   const entry = random.pick([...edited, ...edited, ...listEntries(item).slice(0, 1), value]);
   // A program may add a deleted job again.
-  const job = random.pick([value, ...parts.filter((part) => !part.includes(" ") && part !== "expiry").slice(0, 2)]);
+  const job = item.type === "list" ? parts.find((part) => part !== "expiry" && !part.includes(" ")) : undefined;
   const writes: Readonly<Record<string, readonly Command[]>> = {
     string: [["SET", key, value, "KEEPTTL"]],
     hash: [
@@ -140,7 +140,7 @@ function listSecondWrites(random: Random, key: Buffer, item: Item, parts: readon
       ["HEXPIRE", key, chooseDays(random) * DAY_S, "FIELDS", 1, entry],
     ],
     list: [
-      [random.pick(["LPUSH", "RPUSH"]), key, job],
+      [random.pick(["LPUSH", "RPUSH"]), key, value],
       [random.pick(["LPOP", "RPOP"]), key],
       ["LSET", key, 0, value],
     ],
@@ -156,6 +156,7 @@ function listSecondWrites(random: Random, key: Buffer, item: Item, parts: readon
   };
   const own = writes[item.type ?? ""];
   if (!own) return [create];
+  if (job && random.chance(0.6)) return [[random.pick(["LPUSH", "RPUSH"]), key, job]];
   if (random.chance(parts.includes("expiry") ? 0.3 : 0.7)) return [random.pick(own)];
   return random.pick<readonly Command[]>([
     [["DEL", key]],
