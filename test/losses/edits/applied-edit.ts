@@ -53,7 +53,7 @@ export class AppliedEdit {
         after: { ...change.after, ...pick(after, earlier) },
       });
     }
-    for (const name of chosen.targets) {
+    for (const name of [...chosen.targets, ...(chosen.spared ?? [])]) {
       const item = getItem(attempt.spans[0]?.before ?? new Map(), name);
       if (name.startsWith(MORTAL)) this.items.delete(name);
       else if (!this.items.has(name)) this.items.set(name, { before: item, after: item });
@@ -87,7 +87,9 @@ export class AppliedEdit {
     const { spans, contested, report } = attempt;
     const [first, last] = [spans[0]?.before ?? new Map(), spans.at(-1)?.after ?? new Map()];
     const isUntouched = (name: string) =>
-      !contested.has(name) && isSameItem(getItem(first, name), this.items.get(name)?.after ?? {});
+      !contested.has(name) &&
+      !this.hasShifted(name) &&
+      isSameItem(getItem(first, name), this.items.get(name)?.after ?? {});
     const untouched = [...this.items.keys()].filter(isUntouched);
     const isJoint = this.chosen.unit === "pair" || this.chosen.unit === "move";
     const due = isFaulty(attempt) || (isJoint && untouched.length < this.items.size) ? [] : untouched;
@@ -128,7 +130,7 @@ export class AppliedEdit {
       const owed = this.items.get(name);
       if (!owed)
         return sayOf(name.startsWith(MORTAL) ? "It has revived" : "It is not part of the edit", [[name, change]]);
-      const problem = isMovedBack ? undefined : this.findProblem(owed, change, isFaulty);
+      const problem = isMovedBack ? undefined : this.findProblem(name, owed, change, isFaulty);
       this.items.set(name, isMovedBack ? { ...owed, after: owed.before } : this.settle(owed, change));
       return problem ? sayOf(problem, [[name, change]]) : [];
     });
@@ -141,13 +143,19 @@ export class AppliedEdit {
     return isSameFile && isAbsent(from.before) && isAbsent(to.after) && isSameItem(from.after, to.before);
   }
 
-  private findProblem(owed: Change, change: Change, isFaulty: boolean): string | undefined {
+  /** For the undo of its elements, a list that has changed between the copy and the write has changed since the edit. */
+  private hasShifted(name: string): boolean {
+    const isList = this.items.get(name)?.before[ELEMENTS] !== undefined;
+    return isList && this.chosen.unit === "parts" && this.attempt.contested.has(name);
+  }
+
+  private findProblem(name: string, owed: Change, change: Change, isFaulty: boolean): string | undefined {
     const { before: found, after: written } = change;
     const isByParts = this.chosen.unit === "parts";
     // HDFS replaces a file by two renames. An undo may end between them, and the next one fills the empty path.
     if (isFaulty && "id" in found && isAbsent(written) && isSameItem(found, owed.after)) return undefined;
     if ("id" in written && isAbsent(found) && isSameItem(written, owed.before) && "id" in owed.after) return undefined;
-    if (isByParts && found[ELEMENTS] !== written[ELEMENTS] && !isSameItem(found, owed.after))
+    if (isByParts && found[ELEMENTS] !== written[ELEMENTS] && (this.hasShifted(name) || !isSameItem(found, owed.after)))
       return findListProblem(owed, change, this.isInDoubt);
     // The last entry takes its key with it, and the first one creates it.
     const isFrameFree = isByParts && (isAbsent(found) || isAbsent(written));

@@ -30,6 +30,15 @@ interface Conditions {
   readonly present: State;
 }
 
+/** How often a disturbance waits for the response. A second client does harm before a write, and a fault after one. */
+const RESPONSE_CHANCES: Readonly<Record<Disturbance, number>> = {
+  writer: 0.1,
+  cut: 0.7,
+  canceled: 0.7,
+  killed: 1,
+  denied: 0,
+};
+
 /** About the number of requests of a small edit. */
 const USUAL_REQUESTS = 12;
 
@@ -104,8 +113,7 @@ function chooseMoment(
   disturbance: Disturbance | undefined,
 ): (chunk: Buffer, isRequest: boolean) => boolean {
   const countsAll = random.chance(0.25);
-  // A second client does harm before a write, and a fault mostly after one.
-  const waitsForResponse = random.chance(disturbance === "writer" ? 0.1 : 0.7);
+  const waitsForResponse = random.chance(RESPONSE_CHANCES[disturbance ?? "denied"]);
   let left = 1 + (countsAll ? random.below(USUAL_REQUESTS) : random.pick([0, 0, 0, 0, 0, 1]));
   return (chunk, isRequest) => {
     if (isRequest && (countsAll || isWrite(chunk))) left--;

@@ -9,6 +9,8 @@ export interface ChosenEdit {
   readonly request: EditRequest;
   /** The items that it may change. */
   readonly targets: readonly string[];
+  /** The items of its plan that it must leave alone, since they no longer match. */
+  readonly spared?: readonly string[];
   /**
    * How it is undone. items: each as a whole · parts: each part by itself · pair: both items or neither ·
    * move: like a pair, but the item moves back as it is now

@@ -210,8 +210,11 @@ function deleteMatches(random: Random, present: State): ChosenEdit | undefined {
   const strings = [...present.keys()].filter((name) => getItem(present, name).type === "string").sort();
   const rows = random.sample(strings, 30);
   const targets = rows.filter((name) => getItem(present, name).value?.includes(STALE));
+  const spared = rows.filter((name) => !targets.includes(name));
   const request = { kind: "matches", id: "delete", text: STALE, paths: rows.map(toPath) } as const;
-  return targets.length ? { title: `delete the matches ${targets}`, request, targets, unit: "items" } : undefined;
+  return targets.length
+    ? { title: `delete the matches ${targets}`, request, targets, spared, unit: "items" }
+    : undefined;
 }
 
 function editEntries(id: string, name: string, item: Item, names: readonly string[], answers?: Answers): ChosenEdit {
