@@ -433,6 +433,23 @@ describe("the undo of Redis edits", () => {
       assert.match(await refusal(outcome), /has since been deleted/);
     });
 
+    it("brings back a hash as it was deleted, if another client has changed it since the copy", async () => {
+      await client.hset("k", { a: "1", b: "1" });
+      const plan = await editor.plan("deleteEntry", await entries("k", "a"));
+      beforeFirst("WATCH", async () => {
+        await client
+          .multi()
+          .hdel("k", "b")
+          .pexpire("k", 2 * HOUR)
+          .exec();
+        await client.call("HPEXPIRE", "k", HOUR, "FIELDS", 1, "a");
+      });
+      await applyUndoOf(await apply(plan));
+      assert.deepEqual(await client.hgetall("k"), { a: "1" });
+      assertNear(await client.pttl("k"), 2 * HOUR);
+      assertNear(cli("HPTTL", "k", "FIELDS", "1", "a"), HOUR);
+    });
+
     it("puts an element between its neighbors after the list has shifted, and not beside an equal one", async () => {
       await client.rpush("k", ...series("e", 3_000));
       const outcome = await edit("deleteEntry", await entries("k", "1500", "1501", "1510"));

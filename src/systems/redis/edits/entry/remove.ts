@@ -7,7 +7,7 @@ import type { RedisEditContext } from "../../keys/edit-context";
 import type { KeyReader } from "../../values/key-reader";
 import { REMOVALS, TooBusy } from "../commands";
 import { createReader } from "../context";
-import { deleteSavedEntries, type FoundEntry } from "../undo/deleted-entries";
+import { deleteSavedEntries, type FoundEntry, type SelectSaved } from "../undo/deleted-entries";
 import { assertType, changeCollection, type SeenEntry } from "./edited-entry";
 
 type Collection = Omit<SeenEntry, "name" | "version">;
@@ -25,11 +25,11 @@ export async function removeEntries(
   id?: number,
 ): Promise<number> {
   const reader = createReader(context, collection);
-  const remove = async (isSaved?: (entry: FoundEntry) => Promise<boolean>): Promise<readonly FoundEntry[]> => {
-    let entries: FoundEntry[] = [];
+  const remove = async (selectSaved?: SelectSaved): Promise<readonly FoundEntry[]> => {
+    let entries: readonly FoundEntry[] = [];
     const prepare = async (): Promise<readonly Command[]> => {
-      entries = [];
-      for (const entry of await find(reader)) if (!isSaved || (await isSaved(entry))) entries.push(entry);
+      const found = await find(reader);
+      entries = selectSaved ? await selectSaved(found) : found;
       return entries.length ? buildRemoval(collection, entries) : [];
     };
     await changeCollection(context, collection, prepare).catch(async (error: unknown) => {

@@ -9,9 +9,11 @@ import { createReader } from "../context";
 import { readStored } from "../stored";
 import { describeElements, undoOfElements } from "./elements";
 import { describeEntries, readWholeContent, undoOfEntries } from "./entries";
-import { correctNote, type Note, toBase64, VOID, writeNote } from "./notes";
+import { correctNote, type Note, toBase64, toExpiry, VOID, writeNote } from "./notes";
+import { isSameTime } from "./saved-keys";
 import { undoOfStreamEntries } from "./stream-entries";
 
+type DeletionNote = Extract<Note, { kind: "entries" | "elements" }>;
 type Collection = KeyTarget & { readonly type: CollectionType };
 
 /** An entry as it was found. An element's name is its index. */
@@ -19,6 +21,9 @@ export interface FoundEntry {
   readonly name: Buffer;
   readonly content: FieldValue;
 }
+
+/** Gives those of the found entries that are as they were saved. Call it after WATCH. */
+export type SelectSaved = (found: readonly FoundEntry[]) => Promise<readonly FoundEntry[]>;
 
 export const measureEntry = ({ name, content }: FoundEntry): number =>
   name.length + (typeof content === "number" ? content : content.length);
@@ -35,7 +40,7 @@ export async function undoOfDeletion(
 }
 
 /**
- * Saves entries, and then lets `remove` delete them. That gets a test for what it finds, since it may delete only what
+ * Saves entries, and then lets `remove` delete them. That gets a filter for what it finds, since it may delete only what
  * was saved, and resolves with what it has deleted.
  * @param id tells the notes of several batches apart
  */
@@ -43,7 +48,7 @@ export async function deleteSavedEntries(
   context: RedisEditContext,
   collection: Collection,
   { entries, copy, id = 0 }: { readonly entries: readonly FoundEntry[]; readonly copy: UndoCopy; readonly id?: number },
-  remove: (isSaved: (entry: FoundEntry) => Promise<boolean>) => Promise<readonly FoundEntry[]>,
+  remove: (selectSaved: SelectSaved) => Promise<readonly FoundEntry[]>,
 ): Promise<readonly FoundEntry[]> {
   const { type } = collection;
   const reader = createReader(context, collection);
@@ -68,24 +73,48 @@ export async function deleteSavedEntries(
       : await describeEntries(context, collection, type, saved);
   const note = { ...described, isEmptied: (await readStored(reader))?.length === saved.length || undefined };
   await writeNote(copy, note, id);
-  const deleted = await remove(async (entry) => {
-    const whole = await readWhole(entry);
-    return whole !== undefined && known.has(identify(entry.name, whole));
+  let latest: DeletionNote = note;
+  const deleted = await remove(async (found) => {
+    const selected: FoundEntry[] = [];
+    for (const entry of found) {
+      const whole = await readWhole(entry);
+      if (whole !== undefined && known.has(identify(entry.name, whole))) selected.push(entry);
+    }
+    if (type === "stream") return selected;
+    // Another client may have set an expiry, or removed the other entries, since the note was written.
+    const [now, stored] = await Promise.all([
+      type === "list"
+        ? reader.length("PTTL").then((ttl) => ({ ...note, expiresAt: toExpiry(ttl) }))
+        : describeEntries(context, collection, type, saved),
+      readStored(reader),
+    ]);
+    latest = { ...now, isEmptied: stored?.length === selected.length || undefined };
+    return selected;
   }).catch(async (error: unknown) => {
     if (isFailure(error) && !error.unconfirmed) await correctNote(copy, VOID, id);
     throw error;
   });
-  if (deleted.length < saved.length) await correctNote(copy, selectDeleted(note, deleted), id);
+  if (deleted.length < saved.length) await correctNote(copy, selectDeleted(latest, deleted), id);
+  else if (isOutdated(note, latest)) await correctNote(copy, latest, id);
   return deleted;
 }
 
-function selectDeleted(note: Extract<Note, { kind: "entries" | "elements" }>, deleted: readonly FoundEntry[]): Note {
+function isOutdated(note: DeletionNote, latest: DeletionNote): boolean {
+  const listExpiries = (one: DeletionNote) => [one, ...(one.kind === "entries" ? one.entries : [])];
+  const now = listExpiries(latest);
+  return (
+    note.isEmptied !== latest.isEmptied ||
+    listExpiries(note).some(({ expiresAt }, at) => !isSameTime(expiresAt, now[at]?.expiresAt))
+  );
+}
+
+function selectDeleted(note: DeletionNote, deleted: readonly FoundEntry[]): Note {
   if (note.kind === "entries") {
     const names = new Set(deleted.map(({ name }) => toBase64(name)));
-    return { ...note, isEmptied: undefined, entries: note.entries.filter(({ name }) => names.has(name)) };
+    return { ...note, entries: note.entries.filter(({ name }) => names.has(name)) };
   }
   const values = deleted.map(({ content }) => (typeof content === "number" ? "" : toBase64(content)));
   // Of equal elements, as many count as were deleted.
   const take = (value: string) => values.includes(value) && values.splice(values.indexOf(value), 1);
-  return { ...note, isEmptied: undefined, elements: note.elements.filter(({ value }) => take(value)) };
+  return { ...note, elements: note.elements.filter(({ value }) => take(value)) };
 }
