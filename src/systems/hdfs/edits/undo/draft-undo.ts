@@ -39,7 +39,7 @@ const WORDS: Readonly<Record<NotedChange["kind"], UndoWords>> = {
   },
   upload: {
     question: (subject) => text("Undo the upload of {0}, and move what was uploaded to the trash?", subject),
-    done: (subject) => text("Undid the upload of {0}. What was uploaded is in the trash.", subject),
+    done: (subject) => text("Undid the upload of {0}.", subject),
   },
   directory: {
     question: (subject) => text("Remove what the upload has created ({0})?", subject),
