@@ -12,7 +12,7 @@ const BASE_VARIABLE = "CLUSTER_OBSERVER_TEST_BASE";
 /** Tests outside the mirrored folders, and the changed paths that select them. */
 const SUITES: Readonly<Record<string, RegExp>> = {
   "test/faults/": /^src\/(connections|systems\/\w+\/client)\//,
-  "test/losses/": /^src\/.*\/(transfer|checkpoints)\//,
+  "test/losses/": /^src\/.*\/(transfer|checkpoints|undo)\//,
   "test/shortcuts/": /^src\/.*\/(search|query|count|tables)\b/,
   "test/scenarios/search/": /^src\/.*\/(search|query)\b/,
   "test/safety/": /^src\/.*\/(allowed\.ts|permits\/)/,
