@@ -163,7 +163,7 @@ describe("changes of the jobs that real libraries have left", () => {
     await replayScenario(server.port, "rq", "recurring");
     const [id = "", due = ""] = await client.zrange(schedule, "0", "-1", "WITHSCORES");
     const removal = await plan("rq", "remove", "failed");
-    assert.match(planLines(removal).map(say).join(" "), /^Deletes 1 job .* 1 job is left out: .* repeating job/);
+    assert.match(planLines(removal).map(say).join(" "), /\. Deletes 1 job .* 1 job is left out: .* repeating job/);
     await applyPlan(removal);
     // The scheduler takes a job out of its set for a moment at each run.
     await client.zrem(schedule, id);

@@ -100,7 +100,8 @@ describe("changes of jobs beside BullMQ", () => {
   it("removes only the jobs that the plan has counted, and none that has failed again since", async () => {
     await addFailed(3);
     const planned = await plan("remove");
-    assert.equal(say(planLines(planned)[0]), "Deletes 3 jobs with their arguments, errors and logs.");
+    assert.match(say(planLines(planned)[0]), /^This cannot be undone\./);
+    assert.equal(say(planLines(planned)[1]), "Deletes 3 jobs with their arguments, errors and logs.");
     const again = (await queue.getJob("2")) ?? assert.fail();
     await eventually("a later time", () => Date.now() > (again.finishedOn ?? 0));
     await again.retry();
@@ -131,7 +132,7 @@ describe("changes of jobs beside BullMQ", () => {
     await failUntil(1);
     await addFailed(1);
     const removal = await plan("remove");
-    assert.match(planLines(removal).map(say).join(" "), /^Deletes 1 job .* 1 job is left out: child\. Other jobs/);
+    assert.match(planLines(removal).map(say).join(" "), /\. Deletes 1 job .* 1 job is left out: child\. Other jobs/);
     await applyPlan(removal);
     assert.equal(await applyPlan(await plan("retry")), "Done 1 job was queued again.");
     const worker = new Worker("invoices", async () => {}, connect());
