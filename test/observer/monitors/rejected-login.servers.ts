@@ -8,6 +8,7 @@ import { root } from "../../../src/core/address";
 import type { MonitorState, Subscription } from "../../../src/features/subscription";
 import { createObserver, type Observer } from "../../../src/observer/observer";
 import { runOperation } from "../../../src/observer/operations/run";
+import type { OverviewSnapshot } from "../../../src/observer/overview/snapshot";
 import { TEXT_ADDRESSES } from "../../../src/observer/plain-host";
 import { eventually } from "../../support/eventually";
 import { NEVER, say } from "../../support/session";
@@ -24,6 +25,7 @@ describe("a rejected login, with Consumer Lag, Lock Status, Cluster Health and t
   let stored: string;
   let values: object;
   let pages: Subscription<unknown>[];
+  let overview: Subscription<OverviewSnapshot>;
 
   const setPassword = (password: string) =>
     admin.acl("SETUSER", "app", "on", "resetpass", `>${password}`, "~*", "&*", "+@all");
@@ -47,7 +49,7 @@ describe("a rejected login, with Consumer Lag, Lock Status, Cluster Health and t
     const monitors = await observer.monitors();
     const options = { intervalMs: 200, listener: () => {} };
     pages = [monitors.lag, monitors.locks, monitors.health].map((service) => service.subscribe(REDIS, options));
-    const overview = monitors.followOverview(root("dev", ""), options);
+    overview = monitors.followOverview(root("dev", ""), options);
     overview.set({ paused: false });
     pages.push(overview);
     monitors.trouble.setPolled(["dev"]);
@@ -156,11 +158,14 @@ describe("a rejected login, with Consumer Lag, Lock Status, Cluster Health and t
     rmSync(file);
     await setPassword(SECOND);
     await dropClients();
+    // The Overview goes on polling, so only its card has the failure.
+    const getCard = () => overview.state.snapshot?.connections[0]?.health;
     await eventually("the command's failure", () =>
-      pages.every(({ state }) => state.failure?.field === "passwordCommand"),
+      pages.every((page) => (page === overview ? getCard() : page.state)?.failure?.field === "passwordCommand"),
     );
     writeFileSync(file, SECOND);
     await allWork();
+    await eventually("the card", () => Boolean(getCard()?.snapshot) && !getCard()?.failure);
     assert.equal(await countRejections(), 0);
   });
 });
