@@ -69,8 +69,7 @@ const release: EditKind<Context> = {
     if (!plan) throw notAtomic(lock);
     return {
       question: text("Release {0}?", nameText(lock)),
-      undo: noUndo(text("Another client may hold the lock a moment later.")),
-      summary: text("Another client can then acquire it."),
+      undo: noUndo(text("Another client can then acquire it.")),
       destroys: knownLoss(
         text("Deletes the lock of {0}, unless it has changed hands.", formatHolders(lock)),
         ...describeRemoved(plan),

@@ -64,7 +64,7 @@ describe("the edits of a lock", () => {
     const plan = await edit.plan();
     assert.equal(
       planned(plan),
-      `Release job? Another client can then acquire it. Deletes the lock of first, unless it has changed hands. The holder is not told. If it is still working, two clients can work at once. ${master}: deletes job if it still holds exactly first.`,
+      `Release job? This cannot be undone. Another client can then acquire it. Deletes the lock of first, unless it has changed hands. The holder is not told. If it is still working, two clients can work at once. ${master}: deletes job if it still holds exactly first.`,
     );
     assert.equal(await client.get("job"), "first");
     const outcome = await plan.apply(() => {}, NEVER);
