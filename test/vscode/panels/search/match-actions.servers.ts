@@ -104,7 +104,10 @@ describe("the edits of a search's Redis keys", () => {
     await search({ conditions }, place);
     assert.equal(getButtons().toolbar?.at(-1)?.label, "Delete All Matches…");
     const edit = await plan("delete");
-    assert.match(planned(edit), /^Delete 1,201 keys\?\nFound in db0\/c: by: key.ttl = null\n.*Keys to delete: c:/s);
+    assert.match(
+      planned(edit),
+      /^Delete 1,201 keys from db0\?\nFound in db0\/c: by: key.ttl = null\n.*Keys to delete: c:/s,
+    );
     await client.multi().expire("c:7", 1_000).del("c:8").set("c:new", "1").exec();
     assert.equal(
       await apply(edit),
@@ -209,7 +212,7 @@ describe("the edits of a search's Redis keys", () => {
       const edit = await plan("delete");
       assert.match(
         planned(edit),
-        /^Delete 1,000 keys\?.*2 keys match only by their value, and are left out: app:settings, queue:mail\./s,
+        /^Delete 1,000 keys from db0\?.*2 keys match only by their value, and are left out: app:settings, queue:mail\./s,
       );
       await apply(edit);
       assert.deepEqual(await listKeys(), MENTIONING);
@@ -232,7 +235,7 @@ describe("the edits of a search's Redis keys", () => {
       const edit = await planWithValues("delete");
       assert.match(
         planned(edit),
-        /^Delete 32 keys\?.*includes 2 keys that match only by their value: app:settings, q/s,
+        /^Delete 32 keys from db0\?.*includes 2 keys that match only by their value: app:settings, q/s,
       );
       await client.hset("app:settings", "prefix", "other:");
       await apply(edit);
@@ -308,7 +311,7 @@ describe("the edits of a search's Redis keys", () => {
     await client.multi().mset("huge", huge, "grown", "old", "plain", "old").hset("hash", "body", long).exec();
     await search({ conditions: ["not value contains keep"] });
     const edit = await plan("delete");
-    assert.match(planned(edit), /^Delete 2 keys\?.*The search is incomplete/s);
+    assert.match(planned(edit), /^Delete 2 keys from db0\?.*The search is incomplete/s);
     await client.set("grown", huge);
     assert.match(await apply(edit), /Not changed: grown\..*larger than 16/s);
     assert.deepEqual(await listKeys(), ["grown", "hash", "huge"]);
@@ -321,7 +324,10 @@ describe("the edits of a search's Redis keys", () => {
     await search({ text: "stale" });
     assert.equal(getButtons().toolbar?.at(-1)?.label, "Delete All Matches…");
     const edit = await plan("delete");
-    assert.match(planned(edit), /^Delete stale:1\?.*The search is incomplete.*Searched key names only/s);
+    assert.match(
+      planned(edit),
+      /^Delete stale:1 \(string, 1 B\) from db0\?.*The search is incomplete.*Searched key names only/s,
+    );
     await apply(edit);
     assert.deepEqual(await listKeys(), ["other"]);
   });

@@ -190,7 +190,7 @@ describe("what Send Again preserves", () => {
     const records = await editor.records(topic);
     assert.match(
       planned(await editor.planSend(records, OWN)),
-      /again\? Compaction .* overwrites up to 1 and deletes up to 1 of them\./,
+      /again\? This cannot be undone\. .* Compaction .* overwrites up to 1 and deletes up to 1 of them\./,
     );
     await assert.rejects(editor.planSend(records, await newTopic("longs")), /Key \(\S+@0\) does not match the format/);
   });
