@@ -330,7 +330,10 @@ describe("a secured cluster", () => {
       await allow("owned", AclOperationTypes.ALTER_CONFIGS);
       const reset = { setting: "retention.ms", "retention.ms": "default" };
       await eventually(async () =>
-        assert.match(planned(await editor.plan("changeConfig", owned, reset)), /may delete records.* Default: unknown/),
+        assert.match(
+          planned(await editor.plan("changeConfig", owned, reset)),
+          /which is unknown\? .*may delete records/,
+        ),
       );
     } finally {
       await editor.close();

@@ -90,11 +90,12 @@ export async function draftSetting(
   const before = toConfig(settings);
   const after = new Map(before).set(name, value ?? setting.inherited);
   const shownValue = describeSetting(name, after.get(name));
+  const reset =
+    setting.inherited === undefined
+      ? text("Reset {0} of {1} to the default, which is unknown?", name, topic.name)
+      : text("Reset {0} of {1} to the default, {2}?", name, topic.name, shownValue);
   return {
-    question:
-      value === null
-        ? text("Reset {0} of {1} to the default, {2}?", name, topic.name, shownValue)
-        : text("Set {0} of {1} to {2}?", name, topic.name, shownValue),
+    question: value === null ? reset : text("Set {0} of {1} to {2}?", name, topic.name, shownValue),
     destroys: await configLoss(context, topic, name, before, after),
     sideEffects: [
       ...(CLEANUP_SETTINGS.includes(name) ? await describeOwners(context, [topic.name]) : []),
