@@ -6,7 +6,8 @@ import type { JobAction } from "../../../core/contract/job-queues";
 import { Failure, formatReason, isFailure } from "../../../core/failure";
 import { REFUSALS, type Refusal } from "../../../core/frameworks/job-queues/changes/change";
 import { SCRIPT_RESULTS, type ScriptCall, type ScriptResult } from "../../../core/frameworks/job-queues/changes/script";
-import { count, inEnglish, plural, type Text, text, verbatim } from "../../../core/text";
+import { count, inEnglish, plural, type Text, text } from "../../../core/text";
+import { listFirstNames } from "../../../core/wording/abbreviate-names";
 import { Meter, unsure } from "../../kit/edits";
 import type { Outcome } from "../client/client";
 import type { Opened } from "../client/connect";
@@ -127,6 +128,5 @@ export const describeSkipped = (jobs: readonly SkippedJob[]): Text[] =>
 
 function nameJobs(jobs: readonly { readonly id: string }[]): Text {
   const names = jobs.slice(0, MAX_NAMED_JOBS).map(({ id }) => shown(clip(id, MAX_ID_LENGTH)));
-  const more = jobs.length - names.length;
-  return more ? text("{0} and {1} more", names.join(", "), count(more)) : verbatim(names.join(", "));
+  return listFirstNames(names, jobs.length);
 }

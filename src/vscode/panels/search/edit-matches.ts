@@ -5,8 +5,8 @@ import type { MatchEdit, MatchTest } from "../../../core/contract/match-edits";
 import type { SearchRequest } from "../../../core/contract/search";
 import { gapText } from "../../../core/coverage";
 import { Failure } from "../../../core/failure";
-import { count, plural, type Text, text, verbatim } from "../../../core/text";
-import { MAX_NAMES } from "../../../core/wording/abbreviate-names";
+import { count, plural, type Text, text } from "../../../core/text";
+import { listFirstNames, MAX_NAMES } from "../../../core/wording/abbreviate-names";
 import { compileFilter } from "../../../features/search/filter";
 import type { NameTest } from "../../../features/search/name-pattern";
 import type { Observer } from "../../../observer/observer";
@@ -141,8 +141,7 @@ const describeIncluded = (keys: readonly Address[]): Text =>
 
 function nameKeys(keys: readonly Address[]): Text {
   const names = keys.slice(0, MAX_NAMES).map((key) => shownKey(toName(key)));
-  const more = keys.length - names.length;
-  return more ? text("{0} and {1} more", names.join(", "), count(more)) : verbatim(names.join(", "));
+  return listFirstNames(names, keys.length);
 }
 
 async function findAll(

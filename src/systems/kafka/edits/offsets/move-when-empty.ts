@@ -5,7 +5,8 @@ import { clip, shown } from "../../../../core/bytes";
 import type { EditOutcome, EditPlan, EditStep } from "../../../../core/contract/edit";
 import type { UndoCopy } from "../../../../core/contract/undo";
 import { Failure, isFailure } from "../../../../core/failure";
-import { count, joinSentences, type Text, text, verbatim } from "../../../../core/text";
+import { count, joinSentences, type Text, text } from "../../../../core/text";
+import { listFirstNames } from "../../../../core/wording/abbreviate-names";
 import { addressIn } from "../../call-context";
 import type { Member } from "../../client/group-details";
 import { type KafkaEditContext, notDone } from "../context";
@@ -22,8 +23,7 @@ function formatMembers(members: readonly Member[]): Text {
   const names = members
     .slice(0, MAX_NAMED_MEMBERS)
     .map(({ instanceId, clientId, host }) => shown(`${clip(instanceId ?? clientId, MAX_NAME_LENGTH)} (${host})`));
-  const more = members.length - names.length;
-  return more ? text("{0} and {1} more", names.join(", "), count(more)) : verbatim(names.join(", "));
+  return listFirstNames(names, members.length);
 }
 
 /** What the plan says about the wait; nothing for a group without members. */

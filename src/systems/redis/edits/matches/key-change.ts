@@ -1,7 +1,8 @@
 import { groupBy } from "../../../../core/collections/group-by";
 import type { EditOutcome, EditStep } from "../../../../core/contract/edit";
 import { Failure, isFailure } from "../../../../core/failure";
-import { count, plural, type Text, text, verbatim } from "../../../../core/text";
+import { count, plural, type Text, text } from "../../../../core/text";
+import { listFirstNames } from "../../../../core/wording/abbreviate-names";
 import { portion } from "../../../../core/wording/quantity";
 import { Meter, Tally, unsure } from "../../../kit/edits";
 import { changedByMany, shownKey } from "../../../kit/keys/edited-key";
@@ -69,8 +70,7 @@ function buildOutcome<Key extends KeyTarget>(
 
 function nameKeys(keys: readonly Pick<KeyTarget, "key">[]): Text {
   const names = keys.slice(0, MAX_NAMED_KEYS).map(({ key }) => shownKey(key));
-  const more = keys.length - names.length;
-  return more ? text("{0} and {1} more", names.join(", "), count(more)) : verbatim(names.join(", "));
+  return listFirstNames(names, keys.length);
 }
 
 function describeFailure(failure: Failure, names: Text): Failure {
