@@ -8,7 +8,7 @@ import type { UndoCopy } from "../../../core/contract/undo";
 import { obviousLoss } from "../../../core/edits/edit-plan";
 import { noUndo } from "../../../core/edits/undo";
 import { Failure, formatReason, isFailure } from "../../../core/failure";
-import { count, plural, type Text, text, verbatim } from "../../../core/text";
+import { count, plural, type Text, text } from "../../../core/text";
 import { type CheckedDraft, type DraftOutcome, reviewNames } from "../../kit/edits";
 import { shownKey, wholeKey } from "../../kit/keys/edited-key";
 import { isCommandRefused } from "../client/refusals";
@@ -57,7 +57,8 @@ export async function deleteChecked(
   if (!copy) return (await runKeyChange(context, keys, change, progress)).outcome;
   const saved = await SavedKeys.save(context, copy, keys, progress);
   await writeNote(copy, { kind: "deleted", except: [] });
-  const unsaved = describeUnsaved(saved);
+  const gap = saved.describeGap();
+  const unsaved = gap ? new Failure(gap) : CHANGED;
   const { outcome, results } = await runKeyChange(
     context,
     keys,
@@ -89,13 +90,6 @@ export const describeUnmatched = (keys: number, names: Text): Text =>
     "{0} keys no longer matched, and were left alone: {1}.",
     names,
   );
-
-function describeUnsaved({ items }: SavedKeys): Failure {
-  const [gap] = items.summary?.gaps ?? [];
-  return gap === undefined
-    ? CHANGED
-    : new Failure({ code: "changed", what: text("The value could not be saved."), why: verbatim(gap) });
-}
 
 async function testSaved(
   context: RedisEditContext,

@@ -5,7 +5,7 @@ import type { Outcome } from "../client/client";
 import { ifUnavailable, numberIn } from "../client/replies";
 import { type RedisEditContext, resolveSpace } from "../keys/edit-context";
 import { KEYS_MOVED, KeyWalk, planWalk } from "../keys/key-walk";
-import type { KeyTarget } from "../keys/target";
+import { type KeyTarget, listDatabaseNames } from "../keys/target";
 import { askEach, createReader, keyAt, readTtls } from "./context";
 import { deleteChecked } from "./delete-checked";
 import { readStored, storedText } from "./stored";
@@ -28,7 +28,7 @@ const removal: KeyRemoval<RedisEditContext, KeyTarget> = {
           ),
         ),
   remove: unlinkAll,
-  namePlace: (keys) => [...new Set(keys.map(({ db }) => `db${db}`))].join(", "),
+  namePlace: (keys) => listDatabaseNames(keys).join(", "),
   undo: {
     measure: measureKeys,
     remove: (context, keys, progress, copy) => deleteChecked(context, keys, progress, { copy }),

@@ -16,6 +16,11 @@ export type KeyTarget = Extract<RedisTarget, { kind: "key" }>;
 
 export type NamedKey = Pick<KeyTarget, "db" | "key">;
 
+/** The names of the databases that have these keys, such as `db0`. */
+export const listDatabaseNames = (keys: readonly NamedKey[]): readonly string[] => [
+  ...new Set(keys.map(({ db }) => `db${db}`)),
+];
+
 /** Reads `[]`, `["0"]`, `["0", "app:", ""]` or `["0", "app:user:42"]`; undefined for other paths. */
 export function parseTarget({ profile, connection, path }: Address): RedisTarget | undefined {
   const [number, ...names] = path;

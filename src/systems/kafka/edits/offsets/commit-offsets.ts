@@ -26,6 +26,7 @@ import { type KafkaEditContext, namingAcl, notDone, refusal, UncertainFailure } 
 import { assertSameTopics } from "../planned-topic";
 import { noteChanges, noteSettled, type OffsetChange } from "../undo/notes";
 import { adviseSinkStop } from "./consumer-advice";
+import { formatPartition } from "./offset-text";
 import { indexCommits, type Move, type PartitionOffsets, type ResetTo } from "./reset-plan";
 
 /** number of partitions per request, because a coordinator stores them in one message, whose size is limited */
@@ -327,7 +328,7 @@ export async function fetchGroupCommits(cluster: Cluster, { id, coordinator }: G
   for (const { topic, partitions, metadata, leaderEpochs } of topics)
     for (const [index, partition] of partitions.entries()) {
       const [stored, leaderEpoch] = [metadata?.[index], leaderEpochs?.[index] ?? -1];
-      extras.set(`${topic}/${partition}`, {
+      extras.set(formatPartition(topic, partition), {
         ...(stored && { metadata: stored }),
         ...(leaderEpoch >= 0 && { leaderEpoch }),
       });
@@ -340,7 +341,7 @@ export function findCommit(
   { topic, partition }: PartitionName,
 ): Commit | undefined {
   const offset = commits.get(topic)?.get(partition);
-  return offset === undefined ? undefined : { offset, ...extras.get(`${topic}/${partition}`) };
+  return offset === undefined ? undefined : { offset, ...extras.get(formatPartition(topic, partition)) };
 }
 
 /**

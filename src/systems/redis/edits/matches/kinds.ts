@@ -9,7 +9,7 @@ import { describeNewTtl } from "../../../kit/keys/ttl-setting";
 import { LONG_NAME } from "../../../kit/names/name-tree";
 import { matchName } from "../../../kit/search/items";
 import type { RedisEditContext } from "../../keys/edit-context";
-import type { KeyTarget } from "../../keys/target";
+import { type KeyTarget, listDatabaseNames } from "../../keys/target";
 import { longNamesText } from "../../tree/keys";
 import { keyAt, type RedisEditKind } from "../context";
 import { deletion } from "../delete";
@@ -65,7 +65,7 @@ const withTest = (kind: RedisEditKind, createRun: CreateRun): RedisEditKind => (
     if (!targets.length) throw invalid(longNamesText());
     const draft = await kind.draft(planning, targets, answers);
     const keys = selectedKeys(targets, keyAt);
-    const databases = [...new Set(keys.map(({ db }) => `db${db}`))];
+    const databases = listDatabaseNames(keys);
     return {
       ...draft,
       warnings: [

@@ -1,6 +1,6 @@
 // Saves and takes back changes of a list's elements. They have no names, and the list may shift at any time.
 import { randomUUID } from "node:crypto";
-import { groupBy } from "../../../../core/collections/group-by";
+import { getOrCreate, groupBy } from "../../../../core/collections/group-by";
 import type { UndoNeed } from "../../../../core/contract/undo";
 import { ONLY_ADDS, oldValueLoss } from "../../../../core/edits/edit-plan";
 import { notUndone, noUndo } from "../../../../core/edits/undo";
@@ -29,7 +29,7 @@ import {
   findUnchanged,
 } from "../entry/edited-entry";
 import { undoOfEntries } from "./entries";
-import { explainBusy, LeftAlone } from "./left-alone";
+import { describeChangedSince, explainBusy, LeftAlone } from "./left-alone";
 import { ListWindow } from "./list-window";
 import { correctNote, fromBase64, type NotedElement, type NoteOf, toBase64, toExpiry, VOID } from "./notes";
 import { hasExpired } from "./put-back";
@@ -62,17 +62,16 @@ export async function describeElements(
   const window = await ListWindow.read(reader, () => indexes);
   const neighborsOf = new Map<string, string[]>();
   /** Adjacent elements have the same remaining neighbors. */
-  const listNeighbors = (index: number, position: number, step: 1 | -1): string[] => {
-    const neighbors = neighborsOf.get(`${position} ${step}`) ?? [];
-    if (neighborsOf.has(`${position} ${step}`)) return neighbors;
-    for (let at = index + step; neighbors.length < NEIGHBORS; at += step) {
-      const version = window.versionAt(at);
-      if (version === undefined) break;
-      if (!indexes.has(at)) neighbors.push(version);
-    }
-    neighborsOf.set(`${position} ${step}`, neighbors);
-    return neighbors;
-  };
+  const listNeighbors = (index: number, position: number, step: 1 | -1): string[] =>
+    getOrCreate(neighborsOf, `${position} ${step}`, () => {
+      const neighbors: string[] = [];
+      for (let at = index + step; neighbors.length < NEIGHBORS; at += step) {
+        const version = window.versionAt(at);
+        if (version === undefined) break;
+        if (!indexes.has(at)) neighbors.push(version);
+      }
+      return neighbors;
+    });
   return {
     kind: "elements",
     db: target.db,
@@ -119,12 +118,12 @@ async function placeElements(reader: KeyReader, note: NoteOf<"elements">): Promi
   if (missing.length === 0) throw left.refuse();
   let isApproximate = false;
   const gaps = new Map<number, number>();
-  const findGap = ({ position, previous, next }: NotedElement): number => {
-    const found = gaps.get(position) ?? window.findGap(previous, next, position);
-    isApproximate ||= found === undefined && window.length > 0 && previous.length + next.length > 0;
-    gaps.set(position, found ?? Math.min(position, window.length));
-    return found ?? Math.min(position, window.length);
-  };
+  const findGap = ({ position, previous, next }: NotedElement): number =>
+    getOrCreate(gaps, position, () => {
+      const found = window.findGap(previous, next, position);
+      isApproximate ||= found === undefined && window.length > 0 && previous.length + next.length > 0;
+      return found ?? Math.min(position, window.length);
+    });
   return { places: groupBy(missing, findGap), window, left, isApproximate };
 }
 
@@ -210,7 +209,7 @@ export async function draftChangedElement(
   // The version of a long element is only its length.
   const assertOurs = (entry: EditedEntry) => {
     if (typeof entry.content !== "number" && entry.content.equals(now)) return entry;
-    throw notUndone(text("Left alone, because of a change since the edit: {0}.", entryName(entry)));
+    throw notUndone(describeChangedSince(entryName(entry)));
   };
   const reader = createReader(context, target);
   const found = assertOurs(

@@ -5,7 +5,7 @@ import type { ImportInput } from "../../../../core/contract/transfer";
 import type { UndoNeed } from "../../../../core/contract/undo";
 import { joinOutcomes, NO_OUTCOME, ONLY_ADDS, oldValueLoss } from "../../../../core/edits/edit-plan";
 import { CopyFailure, UNDO_FROM_STATE } from "../../../../core/edits/undo";
-import { plural, text, verbatim } from "../../../../core/text";
+import { plural, text } from "../../../../core/text";
 import { portion } from "../../../../core/wording/quantity";
 import { type EditDraft, reviewNames } from "../../../kit/edits";
 import { shownKey, wholeKey } from "../../../kit/keys/edited-key";
@@ -16,7 +16,7 @@ import { TTL_TOLERANCE_MS } from "../../transfer/key-states";
 import { formatTimeLeft } from "../../transfer/key-writer";
 import { readTtls } from "../context";
 import { type KeyChange, runKeyChange } from "../matches/key-change";
-import { LeftAlone } from "./left-alone";
+import { describeChangedSince, LeftAlone } from "./left-alone";
 import { correctNote, fromBase64, type NoteOf, toBase64, toExpiry, writeNote } from "./notes";
 import { hasExpired, type ListedKey, listSavedKeys, putBack, warnOfReturn } from "./put-back";
 import { measureKeys, SavedKeys } from "./saved-keys";
@@ -48,9 +48,8 @@ export const ttlUndo: TtlUndo<RedisEditContext, KeyTarget> = {
       throw new CopyFailure({ code: "denied", what: text("Your user may not read the present time to live.") });
     const wanted = keys.filter((_, at) => needsValue(now[at], ttl));
     if (wanted.length) {
-      const [gap] = (await SavedKeys.save(context, copy, wanted, progress)).items.summary?.gaps ?? [];
-      if (gap !== undefined)
-        throw new CopyFailure({ code: "changed", what: text("The value could not be saved."), why: verbatim(gap) });
+      const gap = (await SavedKeys.save(context, copy, wanted, progress)).describeGap();
+      if (gap) throw new CopyFailure(gap);
     }
     const startedAt = Date.now();
     const describe = (isChanged: (key: KeyTarget) => boolean, endedAt: number): Note => ({
@@ -196,7 +195,7 @@ async function rewind(
       (await judgeKeys(context, note, batch, saved)).map((verdict, at) =>
         verdict === "gone" ? verdict : verdict === "asEdited" && !hasExpired(batch[at] ?? {}) ? "matches" : "differs",
       ),
-    describeDiffering: (_amount, names) => text("Left alone, because of a change since the edit: {0}.", names),
+    describeDiffering: (_amount, names) => describeChangedSince(names),
   };
   const { outcome, results } = await runKeyChange(context, keys, change, progress);
   return { keys: keys.filter((key) => results.get(key) === "changed"), outcome };

@@ -6,8 +6,11 @@ import { abbreviateNames, MAX_NAMES } from "../../../../core/wording/abbreviate-
 import { shownKey } from "../../../kit/keys/edited-key";
 import { TooBusy } from "../commands";
 
+export const describeChangedSince = (names: Text | string): Text =>
+  text("Left alone, because of a change since the edit: {0}.", names);
+
 const REASONS = {
-  changed: (names: string) => text("Left alone, because of a change since the edit: {0}.", names),
+  changed: describeChangedSince,
   exists: (names: string) => text("Left alone, because the name is in use: {0}.", names),
   twin: (names: string) => text("Not put back, because the list has an equal element: {0}.", names),
   expired: (names: string) => text("Left alone, because the original time to live has ended: {0}.", names),

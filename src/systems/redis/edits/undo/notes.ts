@@ -1,6 +1,7 @@
 // What Redis' edits note in their copy. This is stored data: a change must still read what released versions have written.
 import * as v from "valibot";
 import { type Address, child, root } from "../../../../core/address";
+import { getOrCreate } from "../../../../core/collections/group-by";
 import type { SavedEdit, UndoCopy } from "../../../../core/contract/undo";
 import { readChanges } from "../../../kit/undo";
 import type { KeyTarget } from "../../keys/target";
@@ -99,8 +100,7 @@ export const fromBase64 = (value: string): Buffer => Buffer.from(value, "base64"
 export function createTargets({ profile, connection }: Address): (db: number, key: Buffer) => KeyTarget {
   const databases = new Map<number, Address>();
   return (db, key) => {
-    const database = databases.get(db) ?? child(root(profile, connection), `${db}`);
-    databases.set(db, database);
+    const database = getOrCreate(databases, db, () => child(root(profile, connection), `${db}`));
     return { kind: "key", db, database, key };
   };
 }

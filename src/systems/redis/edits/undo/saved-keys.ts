@@ -3,7 +3,7 @@ import type { EditStep } from "../../../../core/contract/edit";
 import type { ExportPage, ImportInput } from "../../../../core/contract/transfer";
 import type { UndoCopy, UndoNeed } from "../../../../core/contract/undo";
 import { CopyFailure, undoFromValues } from "../../../../core/edits/undo";
-import { isFailure } from "../../../../core/failure";
+import { type FailureParts, isFailure } from "../../../../core/failure";
 import { count, plural, text, verbatim } from "../../../../core/text";
 import { Meter } from "../../../kit/edits";
 import { changedMeanwhile, gone } from "../../../kit/keys/edited-key";
@@ -107,10 +107,9 @@ export class SavedKeys {
   static async saveAll(context: RedisEditContext, copy: UndoCopy, keys: readonly NamedKey[]): Promise<SavedKeys> {
     const saved = await SavedKeys.save(context, copy, keys, () => {});
     const lacking = keys.find((key) => !saved.find(key));
-    const [gap] = saved.items.summary?.gaps ?? [];
     if (!lacking) return saved;
-    if (gap === undefined) throw gone(lacking.key);
-    throw new CopyFailure({ code: "changed", what: text("The value could not be saved."), why: verbatim(gap) });
+    const gap = saved.describeGap();
+    throw gap ? new CopyFailure(gap) : gone(lacking.key);
   }
 
   static async open(context: RedisEditContext, items: ImportInput): Promise<SavedKeys> {
@@ -121,6 +120,13 @@ export class SavedKeys {
 
   find({ db, key }: NamedKey): SavedState | undefined {
     return this.states.find(key.toString("latin1"), db);
+  }
+
+  /** Why a value is missing from the copy. Undefined if all keys that exist were saved. */
+  describeGap(): FailureParts | undefined {
+    const [gap] = this.items.summary?.gaps ?? [];
+    if (gap === undefined) return undefined;
+    return { code: "changed", what: text("The value could not be saved."), why: verbatim(gap) };
   }
 
   /** When a saved or a newly read key expires. */

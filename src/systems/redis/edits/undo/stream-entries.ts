@@ -4,10 +4,9 @@ import type { ExportPage } from "../../../../core/contract/transfer";
 import type { UndoNeed } from "../../../../core/contract/undo";
 import { ONLY_ADDS } from "../../../../core/edits/edit-plan";
 import { notUndone, noUndo } from "../../../../core/edits/undo";
-import { Failure } from "../../../../core/failure";
 import { size, text } from "../../../../core/text";
 import type { EditDraft } from "../../../kit/edits";
-import { keyChanged, shownKey } from "../../../kit/keys/edited-key";
+import { keyChanged } from "../../../kit/keys/edited-key";
 import type { RedisEditContext } from "../../keys/edit-context";
 import type { KeyTarget } from "../../keys/target";
 import { formatKeyLine } from "../../transfer/key-line";
@@ -22,7 +21,7 @@ import { undoOfEntries } from "./entries";
 import { LeftAlone } from "./left-alone";
 import { correctNote, fromBase64, type NotedEntry, type NoteOf } from "./notes";
 import { KeyReads, toInput } from "./saved-keys";
-import { swapKey } from "./swap-key";
+import { swapKey, wroteMeanwhile } from "./swap-key";
 
 /** The undo has the whole stream in memory. */
 const MAX_STREAM_BYTES = 16 * 1024 * 1024;
@@ -116,12 +115,7 @@ export async function draftStreamEntries(
         ttlsFrom: Date.now(),
         check(now, expiresAt) {
           if (now?.digest === digest) return expiresAt;
-          throw new Failure({
-            code: "unavailable",
-            what: text("The change was not undone."),
-            why: text("Another client wrote to {0} at the same moment.", shownKey(target.key)),
-            fix: text("Stop its producers and consumers, and try again."),
-          });
+          throw wroteMeanwhile(target.key, text("Stop its producers and consumers, and try again."));
         },
       });
       const undone = new Set(added);

@@ -52,7 +52,7 @@ export async function swapKey(context: RedisEditContext, swap: Swap): Promise<vo
       throw notUndone(text("The earlier value has expired, or was evicted at once."));
     const expiry: Command = expiresAt === undefined ? ["PERSIST", key] : ["PEXPIRE", key, formatTimeLeft(expiresAt)];
     // Without DEL, RediSearch would keep the replaced value in its indexes.
-    if (!(await commit(context, db, key, [["DEL", key], ["RENAME", staged, key], expiry]))) throw isBusy(key);
+    if (!(await commit(context, db, key, [["DEL", key], ["RENAME", staged, key], expiry]))) throw wroteMeanwhile(key);
   } catch (error) {
     // If this fails too, the temporary key expires.
     await createReader({ ...context, signal: new AbortController().signal }, { db, key: staged })
@@ -80,10 +80,10 @@ async function stageValue(context: RedisEditContext, { target, input, index, ttl
 }
 
 /** Its code lets the user try again. */
-const isBusy = (key: Buffer): Failure =>
+export const wroteMeanwhile = (key: Buffer, fix = text("Try again later.")): Failure =>
   new Failure({
     code: "unavailable",
     what: text("The change was not undone."),
     why: text("Another client wrote to {0} at the same moment.", shownKey(key)),
-    fix: text("Try again later."),
+    fix,
   });

@@ -10,7 +10,7 @@ import { type EditDraft, reviewNames } from "../../../kit/edits";
 import { changedByMany, keyChanged, shownKey, wholeKey } from "../../../kit/keys/edited-key";
 import { damagedCopy } from "../../../kit/undo";
 import type { RedisEditContext } from "../../keys/edit-context";
-import type { KeyTarget, NamedKey } from "../../keys/target";
+import { type KeyTarget, listDatabaseNames, type NamedKey } from "../../keys/target";
 import { formatElement, formatKeyLine, toLineType } from "../../transfer/key-line";
 import { type KeyState, visitKeyStates } from "../../transfer/key-states";
 import { formatBytes } from "../../values/byte-text";
@@ -44,7 +44,7 @@ export async function draftDeletedKeys(
   if (!first) throw left.refuse();
   const name = (amount: number) =>
     deleted.length === 1 ? shownKey(first.key) : portion(amount, deleted.length, "keys");
-  const databases = [...new Set(keys.map(({ db }) => `db${db}`))].join(", ");
+  const databases = listDatabaseNames(keys).join(", ");
   return {
     question: text("Bring back {0} in {1}?", name(keys.length), databases),
     destroys: ONLY_ADDS,
