@@ -60,14 +60,18 @@ const ORDERS: Record<string, FolderOrder> = {
       ["commands", "extension-api.ts", "register-documents.ts", "runs"],
     ],
   },
-  "vscode/panels": {
+  "vscode/panels": { levels: [["frame"], ["pages"]] },
+  "vscode/panels/frame": {
     levels: [
       ["failure-link.ts", "field-columns.ts", "kind.ts", "place-offer.ts", "rule-links.ts", "table-writer.ts"],
-      ["monitors", "tabs", "values"],
+      ["tabs", "values"],
       ["kept-fields.ts", "messages.ts", "open-rule.ts", "panel-controller.ts", "place-prompt.ts", "starts-work.ts"],
       ["context.ts", "panel-tab.ts", "panels.ts", "preview.ts"],
       ["feature-overlay.ts", "feature.ts", "watches.ts"],
     ],
+  },
+  "vscode/panels/pages": {
+    levels: [["monitors"]],
     buildsOn: {
       lag: ["queues"],
       jobs: ["lag"],

@@ -4,10 +4,10 @@ import { fileName, fillImage } from "../../dev/servers/hdfs-image";
 import { freePort } from "../../dev/servers/process";
 import { child, root } from "../../src/core/address";
 import type { Observer } from "../../src/observer/observer";
-import { createFilesTab } from "../../src/vscode/panels/directory/files-tab";
-import { DirectoryReading } from "../../src/vscode/panels/directory/reading";
+import { createFilesTab } from "../../src/vscode/panels/pages/directory/files-tab";
+import { DirectoryReading } from "../../src/vscode/panels/pages/directory/reading";
 import { Files, forEach } from "../systems/hdfs/files";
-import { createView, observeHdfs } from "../vscode/panels/directory/opened";
+import { createView, observeHdfs } from "../vscode/panels/pages/directory/opened";
 import { alternate, planRounds, type Sample } from "./rounds";
 
 const LOCAL = join(__dirname, "..", "..", ".local");

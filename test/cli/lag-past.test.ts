@@ -9,7 +9,7 @@ import type { LagEvent } from "../../src/features/lag/past/story";
 import { apiLag } from "../../src/observer/operations/lag";
 import { parseSince } from "../../src/observer/operations/parse-moment";
 import { createRandom } from "../observer/tables/random-parquet";
-import { group, snapshot, TAKEN_AT, verdict } from "../vscode/panels/lag/snapshot";
+import { group, snapshot, TAKEN_AT, verdict } from "../vscode/panels/pages/lag/snapshot";
 
 const ago = (minutes: number): number => TAKEN_AT - minutes * 60_000;
 const OUTAGE: LagEvent = { kind: "outage", from: ago(9), text: verbatim("No members\u001b."), isTrouble: true };

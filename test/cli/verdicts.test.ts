@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { LAG_RULES, LOCK_RULES } from "../../src/features/rules/catalog";
-import { LOCK_STATE } from "../../src/vscode/panels/locks/lock-rows";
-import { VERDICT } from "../../src/vscode/panels/monitors/lag-figures";
-import { isTrouble, type StateWord } from "../../src/vscode/panels/table-writer";
+import { isTrouble, type StateWord } from "../../src/vscode/panels/frame/table-writer";
+import { LOCK_STATE } from "../../src/vscode/panels/pages/locks/lock-rows";
+import { VERDICT } from "../../src/vscode/panels/pages/monitors/lag-figures";
 
 describe("the states that fail --check", () => {
   it("are those that the panels show as an error or a warning", () => {

@@ -21,7 +21,7 @@ import { PageReading } from "../../src/observer/pages/page-reading";
 import { subscribeToQueues } from "../../src/observer/pages/queue-reading";
 import { BusyWatch } from "../../src/observer/runs/busy-watch";
 import { redis } from "../../src/systems/redis/system";
-import { Watches } from "../../src/vscode/panels/watches";
+import { Watches } from "../../src/vscode/panels/frame/watches";
 import { ManualClock } from "../support/manual-clock";
 import { NEVER, say } from "../support/session";
 import { testHost } from "./test-host";

@@ -41,7 +41,7 @@ import {
 import { isLocation, parseUrl } from "../../src/systems/redis/client/servers";
 import { parseTyped as goToKey } from "../../src/systems/redis/keys/target";
 import { clientsIn } from "../../src/systems/redis/locks/server-state";
-import { Watches } from "../../src/vscode/panels/watches";
+import { Watches } from "../../src/vscode/panels/frame/watches";
 
 const words = fc.string({ unit: "binary", maxLength: 200 });
 const bytes = fc.uint8Array({ maxLength: 300 });

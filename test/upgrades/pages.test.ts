@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { keptChoices } from "../../src/vscode/panels/messages";
+import { keptChoices } from "../../src/vscode/panels/frame/messages";
 import type { DataFrame } from "../../src/webview/data/protocol";
 import type { PanelModel, SavedState } from "../../src/webview/panel/model";
 import { type PageHost, PageModel } from "../../src/webview/panel/page-model";

@@ -13,9 +13,9 @@ import { notify } from "../dialogs";
 import { withStepsIfSlow } from "../edits/step-progress";
 import { localize } from "../localize";
 import { confirm, confirmDone, inform } from "../notifications";
-import { pickMarkedPlaces } from "../panels/changes/place-choices";
-import { listRunPlaces } from "../panels/changes/setting-places";
-import type { FeatureHost } from "../panels/context";
+import type { FeatureHost } from "../panels/frame/context";
+import { pickMarkedPlaces } from "../panels/pages/changes/place-choices";
+import { listRunPlaces } from "../panels/pages/changes/setting-places";
 import { deleteCheckpoints, formatAmount, openCheckpointStore, pickCheckpoint } from "./checkpoint-list";
 import { EditorRestore } from "./editor-restore";
 

@@ -8,8 +8,8 @@ import { listDifferences, listWarnings, nameGroup } from "../../observer/checkpo
 import type { Block, Card, Overview } from "../../webview/panel/protocol/overview";
 import type { Sentence } from "../../webview/panel/protocol/sections";
 import type { Heading, Tabs } from "../../webview/shared/heading";
-import { ROWS_TAB, SUMMARY_TAB } from "../panels/changes/run-context";
-import type { TableWriter } from "../panels/table-writer";
+import type { TableWriter } from "../panels/frame/table-writer";
+import { ROWS_TAB, SUMMARY_TAB } from "../panels/pages/changes/run-context";
 import { formatActions, type PlanGroup, toChoice } from "./plan-table";
 
 /** A restore that waits for its confirmation. */

@@ -4,9 +4,9 @@ import type { MonitorState, SubscribeOptions } from "../../features/subscription
 import { formatQuestion } from "../../observer/checkpoints/restore-texts";
 import type { ExportedRows } from "../../observer/exports/exported-rows";
 import type { Choices } from "../../webview/panel/protocol/messages";
-import { ROWS_TAB } from "../panels/changes/run-context";
-import type { FrameParts, InitialChoices, PanelKind, PanelSubscription, RowView, Table } from "../panels/kind";
-import { TableWriter } from "../panels/table-writer";
+import type { FrameParts, InitialChoices, PanelKind, PanelSubscription, RowView, Table } from "../panels/frame/kind";
+import { TableWriter } from "../panels/frame/table-writer";
+import { ROWS_TAB } from "../panels/pages/changes/run-context";
 import { buildHeading, buildOverview, buildTabs, type ShownPlan } from "./plan-overview";
 import { buildRows, listGroups, toGroupId } from "./plan-table";
 

@@ -8,7 +8,7 @@ import { type LocatedDifference, listDifferences, nameGroup } from "../../observ
 import type { Choices } from "../../webview/panel/protocol/messages";
 import type { Row } from "../../webview/panel/protocol/table";
 import type { Action, Tone } from "../../webview/shared/heading";
-import type { TableWriter } from "../panels/table-writer";
+import type { TableWriter } from "../panels/frame/table-writer";
 
 /** Items that a group shows for each action, until the table is narrowed to it. */
 const FIRST_ITEMS = 4;

@@ -12,7 +12,7 @@ import { UNDOING } from "../edits/edit-runner";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import { confirm, confirmDone, inform } from "../notifications";
-import type { FeatureHost } from "../panels/context";
+import type { FeatureHost } from "../panels/frame/context";
 import { openCheckpointStore } from "./checkpoint-list";
 
 interface ListedEdit extends QuickPickItem {

@@ -1,6 +1,6 @@
 import type { Command } from "../command-kit/command";
 import type { UndoCopies } from "../edits/undo-copies";
-import type { FeatureHost } from "../panels/context";
+import type { FeatureHost } from "../panels/frame/context";
 import type { ChangesLoader } from "../runs/changes-loader";
 
 const load = () => import("../checkpoints/undo-list");

@@ -18,8 +18,8 @@ import { SEARCH_JOB_IDS } from "../command-kit/search-jobs";
 import { report } from "../notifications";
 import { SECTION } from "../settings";
 import { Overlays } from "../tree/overlays";
-import type { FeatureContext, FeatureHost, RestorePanel } from "./context";
 import type { ActiveFeatures } from "./features";
+import type { FeatureContext, FeatureHost, RestorePanel } from "./frame/context";
 
 /**
  * Stands in for the features, and loads them on first use: a command, a link, a restored panel, a stored

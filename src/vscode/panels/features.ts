@@ -1,21 +1,21 @@
 import type { PanelId } from "../../features/features";
 import type { Monitors } from "../../observer/create-monitors";
-import type { FeatureContext } from "./context";
-import { activateDirectory } from "./directory/directory";
-import { activateEntries } from "./entries/entries";
-import { activateHealth } from "./health/health";
-import { activateJobs } from "./jobs/jobs";
-import { toPageAddress } from "./jobs/list-page";
-import { activateLag } from "./lag/lag";
-import { activateListTable } from "./list-table/list-table";
-import { activateLocks } from "./locks/locks";
-import { activateOverview } from "./overview/overview";
-import { activatePending } from "./pending/pending";
-import { SET_POSITION } from "./pending/pending-frame";
-import { Preview } from "./preview";
-import { activateQueues } from "./queues/queues";
-import { activateSearch } from "./search/search";
-import { activateUsage } from "./usage/usage";
+import type { FeatureContext } from "./frame/context";
+import { Preview } from "./frame/preview";
+import { activateDirectory } from "./pages/directory/directory";
+import { activateEntries } from "./pages/entries/entries";
+import { activateHealth } from "./pages/health/health";
+import { activateJobs } from "./pages/jobs/jobs";
+import { toPageAddress } from "./pages/jobs/list-page";
+import { activateLag } from "./pages/lag/lag";
+import { activateListTable } from "./pages/list-table/list-table";
+import { activateLocks } from "./pages/locks/locks";
+import { activateOverview } from "./pages/overview/overview";
+import { activatePending } from "./pages/pending/pending";
+import { SET_POSITION } from "./pages/pending/pending-frame";
+import { activateQueues } from "./pages/queues/queues";
+import { activateSearch } from "./pages/search/search";
+import { activateUsage } from "./pages/usage/usage";
 
 /** Adds the panels, commands, tree rows and watches of all features. */
 export function activateFeatures(loader: Omit<FeatureContext, "preview">, monitors: Monitors) {

@@ -4,8 +4,8 @@ import type { MarkState } from "../../observer/changes/current-mark";
 import type { EditorCheckpoints, LastRun } from "../checkpoints/editor-checkpoints";
 import { register, type Target } from "../command-kit/command";
 import type { Reports } from "../edits/reports";
-import type { EditorMark } from "../panels/changes/editor-mark";
-import type { FeatureHost } from "../panels/context";
+import type { FeatureHost } from "../panels/frame/context";
+import type { EditorMark } from "../panels/pages/changes/editor-mark";
 import { SECTION } from "../settings";
 import { findSelectedLaunch } from "./last-run";
 
@@ -62,7 +62,7 @@ export class ChangesLoader {
   }
 
   load(): Promise<EditorMark> {
-    this.loading ??= import("../panels/changes/editor-mark").then(({ EditorMark }) => {
+    this.loading ??= import("../panels/pages/changes/editor-mark").then(({ EditorMark }) => {
       this.loaded = new EditorMark(this.host, this.reports);
       const { current } = this.loaded;
       let wasComparing = false;

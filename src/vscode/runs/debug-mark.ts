@@ -9,7 +9,7 @@ import { pickEnvironment } from "../command-kit/command";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import { confirmDone, explain, inform, report, withProgress } from "../notifications";
-import { listRunPlaces } from "../panels/changes/setting-places";
+import { listRunPlaces } from "../panels/pages/changes/setting-places";
 import { CHECKPOINT_BEFORE_FIRST_RUN, MARK_ON_DEBUG, SECTION, saveProjectSetting, settings } from "../settings";
 import type { RunHost } from "./run-host";
 

@@ -1,4 +1,4 @@
-import type { FeatureHost } from "../panels/context";
+import type { FeatureHost } from "../panels/frame/context";
 import type { ChangesLoader } from "./changes-loader";
 
 /** What debug sessions and tasks need of the extension. */

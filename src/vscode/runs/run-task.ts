@@ -5,7 +5,7 @@ import { text } from "../../core/text";
 import { pickOne, pickProfile } from "../command-kit/command";
 import { escapeMarkup } from "../escape-markup";
 import { inform } from "../notifications";
-import { listRunPlaces } from "../panels/changes/setting-places";
+import { listRunPlaces } from "../panels/pages/changes/setting-places";
 import type { Services } from "../services";
 import { settings } from "../settings";
 import { saveFirstCheckpoint } from "./debug-mark";

@@ -5,7 +5,7 @@ import { root } from "../../../src/core/address";
 import { english } from "../../../src/core/text";
 import { overview } from "../../../src/features/features";
 import { createPlainObserver } from "../../../src/observer/plain-host";
-import { overviewContent } from "../../../src/vscode/panels/overview/overview-page";
+import { overviewContent } from "../../../src/vscode/panels/pages/overview/overview-page";
 import { thousandths } from "../figures";
 import type { LiveScene } from "./follow";
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { getOrCreate } from "../../../src/core/collections/group-by";
 import { english, inEnglish } from "../../../src/core/text";
 import { measureProgress } from "../../../src/features/lag/query-progress";
-import { groupDetails } from "../../../src/vscode/panels/lag/group-details";
+import { groupDetails } from "../../../src/vscode/panels/pages/lag/group-details";
 import { toSecond, toTime, World } from "./past/world";
 
 /** The seconds at which a batch begins and is committed. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { verbatim } from "../../../src/core/text";
 import { selectReaders } from "../../../src/features/lag/topic-readers";
-import { group, partition, snapshot, verdict } from "../../vscode/panels/lag/snapshot";
+import { group, partition, snapshot, verdict } from "../../vscode/panels/pages/lag/snapshot";
 
 describe("the readers of a topic", () => {
   const stalled = verdict("STALLED", { topic: "payments" });

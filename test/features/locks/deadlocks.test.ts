@@ -10,7 +10,7 @@ import { applyToLocks } from "../../../src/features/rules/apply-policy";
 import { FindingPolicy } from "../../../src/features/rules/policy";
 import { countFindings } from "../../../src/features/trouble/counts";
 import { findInLocks } from "../../../src/features/trouble/findings";
-import { buildLockNotice } from "../../../src/vscode/panels/locks/lock-notices";
+import { buildLockNotice } from "../../../src/vscode/panels/pages/locks/lock-notices";
 import { NEVER } from "../../support/session";
 import { bytes, said } from "./entries";
 import { START } from "./story";

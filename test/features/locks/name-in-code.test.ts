@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { findNameInCode } from "../../../src/features/locks/name-in-code";
-import { findGroupInCode } from "../../../src/vscode/panels/lag/kinds";
+import { findGroupInCode } from "../../../src/vscode/panels/pages/lag/kinds";
 import { bytes } from "./entries";
 
 describe("Find in Workspace", () => {

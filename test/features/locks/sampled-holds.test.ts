@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { verbatim } from "../../../src/core/text";
 import { MAX_SAMPLED_LOCKS, MAX_SPANS, SampledHolds } from "../../../src/features/locks/sampled-holds";
 import type { LockStatus } from "../../../src/features/locks/snapshot";
-import { held, lock } from "../../vscode/panels/locks/snapshot";
+import { held, lock } from "../../vscode/panels/pages/locks/snapshot";
 
 /** Takes the samples at 10, 20, 30 and so on. */
 function sample(...samples: LockStatus[]): SampledHolds {

@@ -9,7 +9,7 @@ import { FindingPolicy } from "../../../src/features/rules/policy";
 import { EndedFindings, type Sighting } from "../../../src/features/trouble/ended";
 import { listRecent, type RecentSources } from "../../../src/features/trouble/recent";
 import { sightHealth, sightLag } from "../../../src/features/trouble/sightings";
-import { group, jobQueue, snapshot, TAKEN_AT, verdict } from "../../vscode/panels/lag/snapshot";
+import { group, jobQueue, snapshot, TAKEN_AT, verdict } from "../../vscode/panels/pages/lag/snapshot";
 
 const why = verbatim("why");
 const missing = [{ what: why, why }];

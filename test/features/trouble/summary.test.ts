@@ -6,7 +6,7 @@ import type { GroupLag, VerdictState } from "../../../src/features/lag/snapshot"
 import type { ScanCoverage } from "../../../src/features/locks/snapshot";
 import { findInGroups, findInJobs, findInLocks } from "../../../src/features/trouble/findings";
 import { type ConnectionFindings, summarizeTrouble } from "../../../src/features/trouble/summary";
-import { group, jobQueue, snapshot, verdict } from "../../vscode/panels/lag/snapshot";
+import { group, jobQueue, snapshot, verdict } from "../../vscode/panels/pages/lag/snapshot";
 
 type Result = ConnectionFindings["result"];
 

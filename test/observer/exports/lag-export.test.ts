@@ -3,7 +3,7 @@ import { text, verbatim } from "../../../src/core/text";
 import { csv } from "../../../src/observer/exports/csv";
 import { lagRecords } from "../../../src/observer/exports/lag-export";
 import { apiLag } from "../../../src/observer/operations/lag";
-import { group, partition, snapshot, TAKEN_AT, verdict } from "../../vscode/panels/lag/snapshot";
+import { group, partition, snapshot, TAKEN_AT, verdict } from "../../vscode/panels/pages/lag/snapshot";
 
 const BIG = 9007199254740993n;
 const denied = { kind: "denied", why: verbatim("no permission") } as const;

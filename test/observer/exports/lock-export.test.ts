@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { csv } from "../../../src/observer/exports/csv";
 import { lockRecords } from "../../../src/observer/exports/lock-export";
 import { apiLocks } from "../../../src/observer/operations/locks";
-import { lockOfId } from "../../../src/vscode/panels/locks/lock-notices";
-import { held, holder, lock, snapshot, split, TAKEN_AT } from "../../vscode/panels/locks/snapshot";
+import { lockOfId } from "../../../src/vscode/panels/pages/locks/lock-notices";
+import { held, holder, lock, snapshot, split, TAKEN_AT } from "../../vscode/panels/pages/locks/snapshot";
 
 describe("the exports of locks", () => {
   it("have each lock with what is known of it, and nothing that is not", () => {

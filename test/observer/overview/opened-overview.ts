@@ -1,7 +1,7 @@
 import { root } from "../../../src/core/address";
 import { english } from "../../../src/core/text";
 import { createPlainObserver } from "../../../src/observer/plain-host";
-import { overviewContent } from "../../../src/vscode/panels/overview/overview-page";
+import { overviewContent } from "../../../src/vscode/panels/pages/overview/overview-page";
 
 /** The Overview of some connections, without an editor. @param server the name of one, for its own page */
 export async function openOverview(

@@ -15,7 +15,7 @@ describe("the tests of a change", () => {
     ["src/systems/rabbitmq/edits/mover.ts", "systems/rabbitmq/rabbitmq.servers.ts", "systems/mongodb/edits.servers.ts"],
     ["src/systems/mongodb/query/new-file.ts", "systems/mongodb/queries.servers.ts", "losses/losses.servers.ts"],
     ["src/systems/redis/transfer/new-file.ts", "losses/losses.servers.ts", "faults/matrix.faults.ts"],
-    ["src/vscode/panels/lag/new-file.ts", "ui/lag.ui.ts", "ui/locks.ui.ts"],
+    ["src/vscode/panels/pages/lag/new-file.ts", "ui/lag.ui.ts", "ui/locks.ui.ts"],
     ["test/upgrades/fixed-data.ts", "upgrades/programs.servers.ts", "upgrades/runs.servers.ts"],
     ["test/upgrades/releases/e8ff8c8a/exports/redis.jsonl", "upgrades/exports.servers.ts", "ui/lag.ui.ts"],
     ["test/ui/lag.ui.ts", "ui/lag.ui.ts", "ui/locks.ui.ts"],

@@ -67,7 +67,7 @@ export function selectChanged<T extends TestPath>(
   const prefixes = changed.flatMap((path) => [
     ...findMirror(path, all),
     ...Object.entries(SUITES).flatMap(([suite, paths]) => (paths.test(path) ? suite : [])),
-    // Workbench tests are named after their feature: test/ui/lag.ui.ts shows src/vscode/panels/lag/.
+    // Workbench tests are named after their feature: test/ui/lag.ui.ts shows src/vscode/panels/pages/lag/.
     ...(/^src\/(vscode|webview)\//.test(path) ? path.split("/").map((name) => `test/ui/${name}`) : []),
   ]);
   return all.filter(

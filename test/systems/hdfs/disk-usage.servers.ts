@@ -6,11 +6,11 @@ import { dfsOf } from "../../../dev/servers/toolbox/toolbox";
 import type { Address } from "../../../src/core/address";
 import { coverageWarning } from "../../../src/core/coverage";
 import { Measurement } from "../../../src/features/disk-usage/measurement";
-import { exportFiles } from "../../../src/vscode/panels/directory/file-details";
-import { createFilesTab } from "../../../src/vscode/panels/directory/files-tab";
+import { exportFiles } from "../../../src/vscode/panels/pages/directory/file-details";
+import { createFilesTab } from "../../../src/vscode/panels/pages/directory/files-tab";
 import { cellText } from "../../../src/webview/panel/lines";
 import { NEVER, say } from "../../support/session";
-import { createView, toSnapshot } from "../../vscode/panels/directory/opened";
+import { createView, toSnapshot } from "../../vscode/panels/pages/directory/opened";
 import { Files, forEach } from "./files";
 import { at, withSession } from "./opened";
 

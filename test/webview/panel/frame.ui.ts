@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import type { Decoded } from "../../../src/core/values/decoded";
-import { buildFieldCell, FieldColumns, listFields } from "../../../src/vscode/panels/field-columns";
+import { buildFieldCell, FieldColumns, listFields } from "../../../src/vscode/panels/frame/field-columns";
 import type { Frame } from "../../../src/webview/panel/protocol/messages";
 import { FIELD, type Row } from "../../../src/webview/panel/protocol/table";
 import { eventually } from "../../support/eventually";

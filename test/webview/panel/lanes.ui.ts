@@ -2,11 +2,11 @@
 
 import assert from "node:assert/strict";
 import { english } from "../../../src/core/text";
-import { lockHeading } from "../../../src/vscode/panels/locks/lock-heading";
-import { writeRecordedDetails } from "../../../src/vscode/panels/locks/recording-details";
-import { listRecordingColumns, writeRecordingTable } from "../../../src/vscode/panels/locks/recording-rows";
-import { hasContent, TableWriter } from "../../../src/vscode/panels/table-writer";
-import { RECORDING, STOCK, TIMELINE } from "../../vscode/panels/locks/recording";
+import { hasContent, TableWriter } from "../../../src/vscode/panels/frame/table-writer";
+import { lockHeading } from "../../../src/vscode/panels/pages/locks/lock-heading";
+import { writeRecordedDetails } from "../../../src/vscode/panels/pages/locks/recording-details";
+import { listRecordingColumns, writeRecordingTable } from "../../../src/vscode/panels/pages/locks/recording-rows";
+import { RECORDING, STOCK, TIMELINE } from "../../vscode/panels/pages/locks/recording";
 import { type OpenedPanel, Panels } from "../opened-panel";
 import { choices, frame } from "./example";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { startsWork } from "../../../src/vscode/panels/starts-work";
+import { startsWork } from "../../../src/vscode/panels/frame/starts-work";
 import { PanelModel, type SavedState } from "../../../src/webview/panel/model";
 import { PageModel } from "../../../src/webview/panel/page-model";
 import type { Choices, FromPanel, ToPage } from "../../../src/webview/panel/protocol/messages";

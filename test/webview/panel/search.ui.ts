@@ -1,7 +1,7 @@
 // @needs nothing
 
 import assert from "node:assert/strict";
-import { keptChoices } from "../../../src/vscode/panels/messages";
+import { keptChoices } from "../../../src/vscode/panels/frame/messages";
 import type { Frame } from "../../../src/webview/panel/protocol/messages";
 import type { SearchView } from "../../../src/webview/panel/protocol/search";
 import { EVERYTHING } from "../../../src/webview/panel/search/choices";

@@ -1,7 +1,7 @@
 // @needs nothing
 
 import assert from "node:assert/strict";
-import { buildFieldCells, FieldColumns, listFields } from "../../../src/vscode/panels/field-columns";
+import { buildFieldCells, FieldColumns, listFields } from "../../../src/vscode/panels/frame/field-columns";
 import type { ToData } from "../../../src/webview/data/protocol";
 import { DATA_WORDS } from "../../../src/webview/data/words";
 import type { Frame } from "../../../src/webview/panel/protocol/messages";

@@ -3,7 +3,7 @@ import type { Address } from "../../../../src/core/address";
 import type { Session } from "../../../../src/core/contract/system";
 import { decodedLine } from "../../../../src/core/values/decoded-json";
 import { Sessions } from "../../../../src/observer/sessions";
-import { PanelSearch } from "../../../../src/vscode/panels/search/panel-search";
+import { PanelSearch } from "../../../../src/vscode/panels/pages/search/panel-search";
 import type { SearchChoices } from "../../../../src/webview/panel/protocol/search";
 import { buildQuery, EVERYTHING } from "../../../../src/webview/panel/search/choices";
 import { eventually } from "../../../support/eventually";

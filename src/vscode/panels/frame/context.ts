@@ -1,0 +1,35 @@
+import type { ExtensionContext, WebviewPanel } from "vscode";
+import type { Address } from "../../../core/address";
+import type { System } from "../../../core/contract/system";
+import type { PanelId } from "../../../features/features";
+import type { Command, WatchItem } from "../../command-kit/command";
+import type { EditRunner } from "../../edits/edit-runner";
+import type { Services } from "../../services";
+import type { Overlay } from "../../tree/rows";
+import type { Preview } from "./preview";
+
+export interface FeatureHost {
+  readonly extension: ExtensionContext;
+  readonly services: Services;
+  /** shows the row of an address in its view */
+  reveal(address: Address): Promise<void>;
+  /** changes servers, after a plan was confirmed */
+  readonly editor: Pick<
+    EditRunner,
+    "askToAllow" | "run" | "submit" | "submitCell" | "undo" | "runPlan" | "applyConfirmed" | "onDidEdit"
+  >;
+}
+
+export type RestorePanel = (panel: WebviewPanel, state: unknown) => void;
+
+/** What a feature gets when it is activated. */
+export interface FeatureContext extends FeatureHost {
+  readonly preview: Preview;
+  /** Each feature with watches adds the function that lists them. */
+  readonly watchLists: (() => WatchItem[])[];
+  report(error: unknown): void;
+  /** Implements commands that src/features/features.ts declares. */
+  addCommands(commands: Readonly<Record<string, Command>>): void;
+  addRestorer(panel: PanelId, restore: RestorePanel): void;
+  addOverlay(system: System, overlay: Overlay): void;
+}

@@ -1,0 +1,148 @@
+import type { Address } from "../../../core/address";
+import type { Gap } from "../../../core/contract/coverage";
+import type { LocaleContext, Text } from "../../../core/text";
+import type { Decoded } from "../../../core/values/decoded";
+import type { PanelId } from "../../../features/features";
+import type { SubscribeOptions, Subscription } from "../../../features/subscription";
+import type { ExportedRows } from "../../../observer/exports/exported-rows";
+import type { RowMark } from "../../../observer/exports/row-marks";
+import type { SortKey } from "../../../webview/panel/lines";
+import type { Choices, Content, Frame } from "../../../webview/panel/protocol/messages";
+import type { Query } from "../../../webview/panel/protocol/search";
+import type { Section } from "../../../webview/panel/protocol/sections";
+import type { CellEdit, NewValues, Row, Sort } from "../../../webview/panel/protocol/table";
+import type { FieldColumns } from "./field-columns";
+
+/**
+ * What distinguishes one panel from another: Consumer Lag, Lock Status. A kind only turns snapshots into text and
+ * numbers. Everything else is shared: messages to the webview, hiding, reloading, copy and export.
+ */
+export interface PanelKind<S> extends PageKind<S>, TabKind<S> {}
+
+/** What all tabs of a page have in common. */
+export interface PageKind<S> {
+  /** such as `lag`: used in the id of the webview (`clusterObserver.lag`) and in the names of exported files */
+  readonly id: PanelId | "changes" | "restore";
+  /** the beginning of the tab's title and of an exported file's name */
+  readonly title: Text;
+  /** A more specific title for what one panel shows; undefined: `title`. */
+  titleAt?(address: Address, choices: InitialChoices): Text | undefined;
+  /** The address that the title names, if a snapshot covers less than the panel's address. */
+  scopeOf?(snapshot: S, address: Address): Address | undefined;
+  /** true: there is a panel for each address, not for each connection */
+  readonly perAddress?: boolean;
+  /** true: there is a panel for each profile, whose address has no connection */
+  readonly perProfile?: boolean;
+  /** true: there is one panel, which names no subject and opens beside the active text editor */
+  readonly perWindow?: boolean;
+  /** Whether a live search at this address burdens the server, so that showing or restoring its tab must not start it. */
+  needsRequest?(address: Address): boolean;
+  /** Whether a new or restored tab reads once, and polls only after the user has resumed it. */
+  startsPaused?(address: Address): boolean;
+  /** the message in the details if the open row is no longer in the snapshot; absent: the details close */
+  readonly gone?: Text;
+  subscribe(connection: Address, options: SubscribeOptions<S>): PanelSubscription<S>;
+  /** Called when information that is not in the snapshot has changed. Returns a function that removes the listener. */
+  onDidChange?(listener: () => void): () => void;
+}
+
+/** What each tab of a page has for itself. See `tabs/select-tab.ts`. */
+export interface TabKind<S> {
+  /** The heading, tabs, columns, actions and the message for an empty table. @param snapshot absent until there is one */
+  frame(reader: LocaleContext, connection: Address, snapshot?: S, choices?: Choices): FrameParts;
+  /** All rows. Long tables are written in slices, so that the event loop is not blocked. */
+  table(snapshot: S, view: RowView): Promise<Table>;
+  /** A row with its expensive parts, such as charts and tooltips, which only visible and open rows have. */
+  visibleRow?(snapshot: S, row: string, view: RowView): Row | undefined;
+  /** undefined if the row does not exist */
+  details(snapshot: S, row: string, view: RowView): Details | undefined;
+  /** The whole value of a cell whose text is cut or formatted. Undefined: the cell itself has it. */
+  readCell?(snapshot: S, row: string, column: string): Promise<CellValue | undefined>;
+  /** What an icon says about a row, if an export must say it too. */
+  markRow?(snapshot: S, row: string): RowMark | undefined;
+  /** All rows that match, for an export. Undefined if the table has them all, or they cannot be read again. */
+  listMatches?(snapshot: S, view: RowView): Matches | undefined;
+  /** the content of copy and export: these rows, in this order */
+  exported(snapshot: S, rows: readonly string[], choices?: Choices): ExportedRows | Promise<ExportedRows>;
+  /**
+   * Runs an action of a row. The caller reports its failure.
+   * @param snapshot the one that the panel shows, since the user's decision is based on it
+   */
+  act(action: string, row: string, connection: Address, snapshot: S | undefined, reader: LocaleContext): Promise<void>;
+  /** The actions that edit data. The page takes the focus back after their dialogs, so that Ctrl+Z reaches it. */
+  readonly editActions?: readonly string[];
+  /** Plans, confirms and saves what was typed into a cell. Resolves with true if it was saved. */
+  edit?(edit: CellEdit, connection: Address, snapshot: S): Promise<boolean>;
+  /** The same for what was typed into `Frame.newRow`. */
+  add?(values: NewValues, connection: Address, snapshot: S): Promise<boolean>;
+  /** Runs one of `allActions` or `selection` on these rows. @param open the row whose details are shown */
+  actOnAll?(action: string, rows: readonly string[], snapshot: S, open?: string): Promise<void>;
+}
+
+/** A panel that searches gets its rows from a subscription that takes queries. */
+export interface PanelSubscription<S> extends Subscription<S> {
+  /** true while it keeps a subscription at the server */
+  readonly isSubscribed?: boolean;
+  /** @param isRestored true: the search that is already there goes on, if it is the same */
+  search?(query: Query, isRestored: boolean): void;
+  /** Gets the user's choices at the beginning and after each change, if they decide what is read. */
+  choose?(choices: Choices): void;
+  /**
+   * Continues in a place where enough was found, or where something was left out.
+   * @param isAlways true: also allows the traces of its connection for good
+   */
+  more?(place: string, isAlways?: boolean): void;
+}
+
+export interface FrameParts extends Omit<Frame, "title" | "intervals" | "words" | "locale"> {
+  readonly noRows: string;
+  /** the label of the filter box, if it is not "Filter" */
+  readonly filterLabel?: string;
+}
+
+export interface RowView {
+  readonly reader: LocaleContext;
+  /** what the panel is about: a connection, or what it searches */
+  readonly connection: Address;
+  readonly choices: Choices;
+  /** The panel's memory of its field columns. Without it, they are chosen anew for each table. */
+  readonly fieldColumns?: FieldColumns;
+}
+
+/** The content of the message "rows", with all rows. */
+export type Table = Content & { readonly rows: readonly Row[] };
+
+export const NO_ROWS = { rows: [], facets: [], summary: "", missing: [] } as const satisfies Table;
+
+export interface CellValue {
+  readonly value: Decoded;
+  /** What a condition calls it, such as `value.total`. Absent: no condition can name it. */
+  readonly field?: string;
+  /** The condition of “Filter by This Value”, where equality would not do. */
+  readonly condition?: string;
+  /** True: only a part of the value was read. */
+  readonly isPart?: boolean;
+}
+
+/** The rows of an export. They are read one by one, so there may be any number of them. */
+export interface Matches {
+  /** The direction for each of the rows' `sortKeys`. Absent or empty: they come in their order. */
+  readonly order?: readonly Pick<Sort, "descending">[];
+  /** @param gaps gets what could not be read */
+  read(gaps: Gap[], signal: AbortSignal): AsyncIterable<MatchedRow> | Iterable<MatchedRow>;
+}
+
+export interface MatchedRow {
+  readonly sortKeys?: readonly SortKey[];
+  readonly mark?: RowMark;
+  readCell(column: string): Promise<CellValue | undefined> | CellValue | undefined;
+}
+
+export interface Details {
+  readonly title: string;
+  readonly sections: readonly Section[];
+  readonly actions: readonly string[];
+}
+
+/** What a panel shows first: an open group, or only the groups of a topic. */
+export type InitialChoices = Partial<Pick<Choices, "open" | "facets" | "filter" | "search" | "view" | "tab">>;

@@ -1,0 +1,284 @@
+import { type Disposable, type Tab, TabInputWebview, ViewColumn, type WebviewPanel, window } from "vscode";
+import { type Address, formatAddress, parseAddress, shownPath } from "../../../core/address";
+import { features } from "../../../features/features";
+import { findSystem, labelPath, offering } from "../../../systems/index";
+import type { Choices } from "../../../webview/panel/protocol/messages";
+import { EVERYTHING } from "../../../webview/panel/search/choices";
+import { copyText } from "../../command-kit/copy-value";
+import { findEverywhere } from "../../command-kit/find-everywhere";
+import { localize, reader } from "../../localize";
+import { askMapping } from "../../notifications";
+import { SECTION } from "../../settings";
+import { openDocument, toUri } from "../../uris";
+import { WEBVIEW_OPTIONS } from "../../webview-html";
+import type { FeatureContext } from "./context";
+import { KeptFields } from "./kept-fields";
+import type { InitialChoices } from "./kind";
+import { keptChoices, wasPreview } from "./messages";
+import { openRule } from "./open-rule";
+import { PanelController } from "./panel-controller";
+import { getPreviewSuffix, PanelTab, type TabPort } from "./panel-tab";
+import { isSharedTab, type Preview } from "./preview";
+import type { AnyKind, TabbedKind } from "./tabs/select-tab";
+import { withGrid } from "./tabs/with-grid";
+import { deliverTable } from "./values/deliver-table";
+
+type PanelsContext = Pick<FeatureContext, "extension" | "services" | "report">;
+
+interface OpenPanel<S> {
+  readonly tab: PanelTab;
+  readonly conversation: PanelController<S>;
+}
+
+/** The choices that give a panel each of its titles. */
+const TITLE_CHOICES: readonly InitialChoices[] = [
+  {},
+  { search: { ...EVERYTHING, live: true } },
+  { search: { ...EVERYTHING, places: [""] } },
+];
+
+/** The open panels of one kind, at most one for each connection. They are restored after a reload of the window. */
+export class Panels<S> implements Disposable {
+  private readonly open = new Map<string, OpenPanel<S>>();
+  private readonly stopListening: () => void;
+
+  /** @param preview absent: this kind always opens a tab of its own */
+  constructor(
+    private readonly kind: AnyKind<S>,
+    private readonly context: PanelsContext,
+    private readonly intervalMs: () => number,
+    private readonly preview?: Preview,
+  ) {
+    this.stopListening = context.services.profiles.onDidChange(() => {
+      for (const { conversation } of this.open.values()) conversation.updateTitle();
+    });
+  }
+
+  /** Opens the panel of a connection in a tab that stays, or brings it to the front. */
+  show(connection: Address, wanted: InitialChoices = {}, preserveFocus = false): void {
+    const root = this.rootOf(connection);
+    const { tab, conversation } = this.open.get(formatAddress(root)) ?? this.create(root, wanted, preserveFocus);
+    tab.keep();
+    // An editor that keeps the focus must also stay visible, such as the code at a breakpoint.
+    // The tabs are asked, because a restored panel does not report its column reliably.
+    const isOwn = ({ input }: Tab) => input instanceof TabInputWebview && input.viewType.endsWith(tab.panel.viewType);
+    const coversEditor = preserveFocus && window.activeTextEditor && window.tabGroups.activeTabGroup.tabs.some(isOwn);
+    tab.panel.reveal(coversEditor ? ViewColumn.Beside : undefined, preserveFocus);
+    conversation.show(wanted);
+  }
+
+  /** Like `show`, after a click on a row: a place that has no tab yet takes the preview. */
+  showClicked(connection: Address, wanted: InitialChoices = {}, preserveFocus = false): void {
+    const root = this.rootOf(connection);
+    const key = formatAddress(root);
+    const isPreview = this.preview?.click(`${this.kind.id} ${key}`) ?? false;
+    // A kept tab that has not been restored yet is replaced by a kept one.
+    const previews = isPreview && !this.open.has(key) && this.dormantTabs(root).length !== 1;
+    const reused = previews ? this.preview?.tab : undefined;
+    const { tab, conversation } =
+      this.open.get(key) ?? (reused ? this.take(reused, root) : this.create(root, wanted, preserveFocus, previews));
+    if (!isPreview) tab.keep();
+    conversation.show(wanted);
+    tab.wake();
+    conversation.readAhead();
+    if (!preserveFocus || !tab.panel.visible) tab.panel.reveal(undefined, preserveFocus);
+  }
+
+  private rootOf({ profile, connection, path }: Address): Address {
+    const { perAddress, perProfile } = this.kind;
+    return { profile, connection: perProfile ? "" : connection, path: perAddress ? path : [] };
+  }
+
+  private create(root: Address, wanted: InitialChoices, preserveFocus: boolean, isPreview = false): OpenPanel<S> {
+    const dormant = isPreview
+      ? listTabs().filter((tab) => isSharedTab(tab) && tab.label.endsWith(getPreviewSuffix()))
+      : this.dormantTabs(root);
+    const webview = window.createWebviewPanel(
+      this.viewType,
+      this.title(root, wanted),
+      {
+        viewColumn: this.kind.perWindow && window.activeTextEditor ? ViewColumn.Beside : chooseColumn(),
+        preserveFocus,
+      },
+      // A preview stays loaded behind a document, since loading takes longer than all the rest of a click.
+      // So does a grid, whose sorted or filtered rows may have taken minutes.
+      { ...WEBVIEW_OPTIONS, retainContextWhenHidden: isPreview || this.createGrid !== undefined },
+    );
+    // The label of a tab that was kept a moment ago may still be that of a preview.
+    const isStale = isPreview && this.preview?.hasHadTab;
+    if (dormant.length === 1 && !isStale) void window.tabGroups.close(dormant, true);
+    return this.take(this.createTab(webview, isPreview), root);
+  }
+
+  private createTab(webview: WebviewPanel, isPreview: boolean): PanelTab {
+    const tab = new PanelTab(webview, this.context.extension.extensionUri, isPreview);
+    if (isPreview) this.preview?.adopt(tab);
+    return tab;
+  }
+
+  /** After a reload, VS Code restores a hidden tab only when it is clicked, and offers no other way to reveal it. */
+  private dormantTabs(root: Address): Tab[] {
+    // The tab may be from a time with another number of profiles.
+    const subjects = [this.subject(root), this.subject(root, this.namesProfile)];
+    const hasSubject = (title: string) =>
+      this.kind.perWindow || subjects.includes(title.split(": ").slice(1).join(": "));
+    if ([...this.open.values()].some(({ tab }) => hasSubject(tab.panel.title))) return [];
+    if (this.preview) {
+      const titles = TITLE_CHOICES.flatMap((choices) => [this.title(root, choices), this.title(root, choices, true)]);
+      return listTabs().filter((tab) => isSharedTab(tab) && titles.includes(tab.label));
+    }
+    return listTabs().filter(
+      ({ input, label }) =>
+        input instanceof TabInputWebview && input.viewType.endsWith(this.viewType) && hasSubject(label),
+    );
+  }
+
+  /** Shows another address in the tab of `from`. Returns false if `to` has a tab of its own, which is shown instead. */
+  navigate(from: Address, to: Address): boolean {
+    const panel = this.open.get(formatAddress(from));
+    if (!panel || this.open.has(formatAddress(to))) {
+      this.show(to);
+      return false;
+    }
+    this.take(panel.tab, to, {
+      ...panel.conversation.chosen,
+      filter: "",
+      open: undefined,
+      tab: undefined,
+      fields: undefined,
+    });
+    panel.tab.wake();
+    panel.tab.panel.reveal();
+    return true;
+  }
+
+  /** The choices of the open panel at an address. */
+  chosenAt(address: Address): Choices | undefined {
+    return this.open.get(formatAddress(address))?.conversation.chosen;
+  }
+
+  get active(): PanelController<S> | undefined {
+    return [...this.open.values()].find(({ tab }) => tab.panel.active)?.conversation;
+  }
+
+  private get createGrid(): TabbedKind<S>["createGrid"] {
+    return "listTabs" in this.kind ? this.kind.createGrid : undefined;
+  }
+
+  private get viewType(): string {
+    return `${SECTION}.${this.kind.id}`;
+  }
+
+  /** The saved state of the webview contains its connection. */
+  restore(webview: WebviewPanel, state: unknown): void {
+    const choices = keptChoices(state);
+    const connection = choices?.panel === undefined ? undefined : parseAddress(choices.panel);
+    const isSubject = connection && (this.kind.perAddress || connection.path.length === 0);
+    const isPreview = wasPreview(state) && this.preview?.isEnabled === true;
+    if (!isSubject || this.open.has(formatAddress(connection)) || (isPreview && this.preview?.tab)) webview.dispose();
+    else this.take(this.createTab(webview, isPreview), connection, choices);
+  }
+
+  private take(tab: PanelTab, connection: Address, kept?: Choices): OpenPanel<S> {
+    const key = formatAddress(connection);
+    const { createGrid } = this;
+    const { controller } = tab.load((port) => {
+      const controller = this.createConversation(tab, port, connection, kept);
+      const conversation = createGrid
+        ? withGrid(
+            controller,
+            () => createGrid(connection, (message) => port.post({ type: "grid", message })),
+            this.context.report,
+          )
+        : controller;
+      return { kind: this.kind.id, controller, conversation, onEnd: () => this.open.delete(key) };
+    });
+    const panel = { tab, conversation: controller };
+    this.open.set(key, panel);
+    return panel;
+  }
+
+  private createConversation(tab: PanelTab, port: TabPort, connection: Address, kept?: Choices): PanelController<S> {
+    const { extension, services, report } = this.context;
+    // This one also names exported files, which outlast the window, so it always has the profile.
+    let title = this.title(connection, kept ?? {}, true);
+    port.setTitle(this.title(connection, kept ?? {}));
+    return new PanelController(
+      this.kind,
+      connection,
+      {
+        get title() {
+          return title;
+        },
+        updateTitle: (choices, scope = connection) => {
+          title = this.title(scope, choices, true);
+          port.setTitle(this.title(scope, choices));
+        },
+        intervalMs: this.intervalMs(),
+        keptFields: new KeptFields(extension.workspaceState, `${this.kind.id} ${formatAddress(connection)}`),
+        post: port.post,
+        refocus: port.refocus,
+        allowRetry: () => services.observer.allowRetry(),
+        reader: (timeZone) => ({ ...reader(), ...(timeZone ? { timeZone } : {}) }),
+        attempt: (work) => void work().catch(report),
+        openDocument: (address) => openDocument(toUri(address)),
+        askMapping,
+        openRule: (rule) => openRule(extension.extensionUri, rule, tab.panel.viewColumn),
+        deliver: (delivery, to, others) => deliverTable(delivery, to, others, title),
+        useCell: (action, value) => (action === "copy" ? copyText(value) : findEverywhere(value, connection.profile)),
+      },
+      kept,
+    );
+  }
+
+  private title(connection: Address, choices: InitialChoices, withProfile = this.namesProfile): string {
+    if (this.kind.perWindow) return localize(this.kind.title);
+    const kind = localize(this.kind.titleAt?.(connection, choices) ?? this.kind.title);
+    return [kind, this.subject(connection, withProfile)].filter(Boolean).join(": ");
+  }
+
+  /** The only profile goes without saying, unless it is one of production. */
+  private get namesProfile(): boolean {
+    const [first, second] = this.context.services.profiles.all;
+    return !first || first.production || second !== undefined;
+  }
+
+  /** The second part of a title: `local › orders`. */
+  subject(connection: Address, withProfile = true): string {
+    const { observer, profiles } = this.context.services;
+    const known = observer.connection(connection);
+    const profile = profiles.byId(connection.profile)?.name ?? connection.profile;
+    const name = known && known.name !== known.system ? connection.connection : undefined;
+    // The address of a prefix ends with an empty segment.
+    const below = shownPath(labelPath(known, connection.path).filter(Boolean).slice(-1));
+    const system = name || below ? undefined : this.ambiguousSystem(connection);
+    return [withProfile && profile, name, system, below].filter(Boolean).join(" › ");
+  }
+
+  /** The system's title, if the profile has other connections that can have such a panel. */
+  private ambiguousSystem(connection: Address): string | undefined {
+    const id = this.kind.id === "server" ? "overview" : features.find((feature) => feature.id === this.kind.id)?.id;
+    if (!id) return undefined;
+    const { observer } = this.context.services;
+    const all = observer.connections().filter(({ profile }) => profile.id === connection.profile);
+    const known = observer.connection(connection);
+    return offering(id, all).length > 1 && known ? findSystem(known.system)?.title : undefined;
+  }
+
+  dispose(): void {
+    this.stopListening();
+    for (const { tab } of [...this.open.values()]) tab.dispose();
+  }
+}
+
+const listTabs = (): Tab[] => window.tabGroups.all.flatMap(({ tabs }) => tabs);
+
+/**
+ * The active column, or another one if that shows a page of VS Code such as the walkthrough, whose tab has no `input`.
+ * The walkthrough's `toSide:` links do this only while it is wide.
+ */
+function chooseColumn(): ViewColumn {
+  const { all, activeTabGroup } = window.tabGroups;
+  const showsPage = activeTabGroup.activeTab && !activeTabGroup.activeTab.input;
+  return (showsPage && all.find(({ isActive }) => !isActive)?.viewColumn) || ViewColumn.Active;
+}

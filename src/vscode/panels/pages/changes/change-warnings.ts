@@ -1,0 +1,38 @@
+import { type Address, containsAddress } from "../../../../core/address";
+import type { Gap } from "../../../../core/contract/coverage";
+import { gapText } from "../../../../core/coverage";
+import { text } from "../../../../core/text";
+import type { GroupedReport } from "../../../../features/changes/groups";
+import { listShownGaps } from "../../../../observer/changes/current-mark";
+import { formatPlace } from "../../../../observer/changes/place-names";
+import type { Sentence } from "../../../../webview/panel/protocol/sections";
+import type { TableWriter } from "../../frame/table-writer";
+import { toPlaceId } from "./change-texts";
+import type { ShownState } from "./run-context";
+
+export const listAllGaps = (state: ShownState): readonly Gap[] => [
+  ...listShownGaps(state),
+  ...(state.report?.unchecked ?? []),
+];
+
+/** What was not read or checked, each with a link that excludes its place. */
+export function buildWarnings(state: ShownState, grouped: GroupedReport | undefined, write: TableWriter): Sentence[] {
+  // A gap of a whole marked place, such as "names only", is no reason to hide its changes.
+  const isOwn = (place: Address) =>
+    state.mark?.places.some((marked) => containsAddress(place, marked)) &&
+    (grouped?.groups.some(({ first }) => containsAddress(place, first.address)) ?? true);
+  const toLink = (place: Address) => ({
+    label: write.say(text("Exclude {0}", formatPlace(place))),
+    action: "exclude",
+    row: toPlaceId(place),
+  });
+  return [
+    ...listAllGaps(state).map((gap) => ({
+      text: write.say(gapText(gap)),
+      ...(gap.place && !isOwn(gap.place) && { link: toLink(gap.place) }),
+    })),
+    ...[state.report?.caveats ?? [], state.report?.settingProblems ?? [], state.report?.storeProblem ?? []]
+      .flat()
+      .map((sentence) => ({ text: write.say(sentence) })),
+  ];
+}

@@ -1,0 +1,26 @@
+import type { MarkState } from "../../../../observer/changes/current-mark";
+import type { Mark } from "../../../../observer/changes/mark";
+import type { SeenBusyPlace } from "../../../../observer/runs/busy-watch";
+import type { LastResult, NamedRun } from "../../../../observer/runs/last-result";
+
+/** The state, with as much of its mark as the panel shows. */
+export type ShownState = MarkState<Pick<Mark, "takenAt" | "places" | "coverage">>;
+
+/** What the editor knows of a run beside its mark. */
+export interface RunContext {
+  /** Absent: the user starts the program. */
+  readonly run?: NamedRun;
+  /** The titles of the marked systems. */
+  readonly systems: readonly string[];
+  /** False: the marked places can have no checkpoint, so the panel offers none. */
+  readonly canRestore: boolean;
+  /** What keeps changing by itself, and is not excluded yet. */
+  readonly busy: readonly SeenBusyPlace[];
+  /** The names of the excluded places that the mark covers. */
+  readonly excluded: readonly string[];
+  /** The result from before a reload, until there is a new mark. */
+  readonly kept?: LastResult;
+}
+
+/** The IDs of the tabs, which the saved state of a panel has. */
+export const [SUMMARY_TAB, ROWS_TAB] = ["summary", "rows"];

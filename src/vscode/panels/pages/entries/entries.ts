@@ -1,0 +1,256 @@
+import { commands, l10n } from "vscode";
+import { type Address, addressFromUriParts, formatAddress, toParentAddress } from "../../../../core/address";
+import { chosenBy } from "../../../../core/collections/group-by";
+import type { Answers, Edit } from "../../../../core/contract/edit";
+import { type Entry, isPin } from "../../../../core/contract/entries";
+import { systemClock } from "../../../../core/deadline";
+import { NO_OUTCOME } from "../../../../core/edits/edit-plan";
+import { Failure } from "../../../../core/failure";
+import { text } from "../../../../core/text";
+import { EditHistory } from "../../../../features/entries/edit-history";
+import type { EntriesSnapshot } from "../../../../features/entries/entry-list";
+import {
+  FollowedEntries,
+  type FollowedSnapshot,
+  type FollowObstacle,
+} from "../../../../features/entries/followed-entries";
+import type { ListedEntry } from "../../../../features/entries/row-identities";
+import { entries as feature, lag } from "../../../../features/features";
+import { isSmallCollection, mayReread } from "../../../../observer/decoding/follow-mode";
+import type { Observer } from "../../../../observer/observer";
+import { findSystem, labelPath } from "../../../../systems/index";
+import type { Choices } from "../../../../webview/panel/protocol/messages";
+import { copyText } from "../../../command-kit/copy-value";
+import { notify } from "../../../dialogs";
+import { SECTION, setConfirmsCellEdits, settings } from "../../../settings";
+import { openDocument, toUri } from "../../../uris";
+import type { FeatureContext } from "../../frame/context";
+import { addPanel } from "../../frame/feature";
+import type { PanelKind } from "../../frame/kind";
+import { askStart } from "./ask-start";
+import { saveCell } from "./cell-edit";
+import { copiedValue, entryDetails, exportedEntries, GONE } from "./entry-details";
+import { explainUnsaved, findEditable, getChangedColumn } from "./entry-fields";
+import { buildQuery, entryFrame } from "./entry-frame";
+import { entryTable } from "./entry-rows";
+import { listEntryMatches, readEntryCell } from "./entry-values";
+import { PreferredForm } from "./preferred-form";
+
+interface OpenPage {
+  readonly address: Address;
+  readonly entries: FollowedEntries;
+  readonly history: EditHistory;
+  /** Switches between reading the text in the box as a condition and finding it as it is. */
+  switchMode(): void;
+}
+
+/** By the addresses of their collections. */
+type OpenPages = Map<string, OpenPage>;
+
+/** The IDs of the system's edits of the whole key, by the actions of the heading. */
+const KEY_EDITS = new Map([
+  ["setTtl", "setTtl"],
+  ["rename", "rename"],
+  ["deleteKey", "delete"],
+]);
+
+/** The page of a collection. */
+export function activateEntries(context: FeatureContext): void {
+  const { documents } = context.services;
+  const open: OpenPages = new Map();
+  const form = new PreferredForm(context.extension.globalState, context.preview);
+  const refresh = (address: Address | undefined) => address && open.get(formatAddress(address))?.entries.refresh();
+  const addCommands: FeatureContext["addCommands"] = (added) => {
+    for (const [id, show] of Object.entries(added)) context.addCommands({ [id]: form.wrap(show) });
+  };
+  addPanel({ ...context, addCommands }, feature, {
+    kind: entriesPanel(context, open, form),
+    noConnection: text("No profile has a Redis connection."),
+    wanted(address) {
+      refresh(address);
+      return {};
+    },
+  });
+  context.extension.subscriptions.push(
+    // After an edit, also one that was made in the tree or in a document.
+    documents.onDidChangeFile((events) => {
+      for (const { uri } of events) refresh(addressFromUriParts(uri));
+    }),
+    documents.onDidRefresh((isMeant) => {
+      for (const { address, entries } of open.values()) if (isMeant(address)) entries.refresh();
+    }),
+  );
+}
+
+/** A page follows the server by itself where a document does. */
+function findObstacle(observer: Observer, address: Address, snapshot: EntriesSnapshot): FollowObstacle | undefined {
+  const connection = observer.connection(address);
+  // A read would undo “Disconnect”.
+  if (!connection || observer.state(connection).state === "closed") return "stopped";
+  if (!mayReread(snapshot.rereading, observer.allowsTrace(address))) return "trace";
+  if (!settings.followsServer(observer.profiles.byId(address.profile)?.production ?? false)) return "setting";
+  return isSmallCollection(snapshot) ? undefined : "size";
+}
+
+function entriesPanel(context: FeatureContext, open: OpenPages, form: PreferredForm): PanelKind<FollowedSnapshot> {
+  const { services, editor } = context;
+  const { observer } = services;
+  /** The zone in which the pages show local times. The extension may run in another one. */
+  let localZone: string | undefined;
+  const listeners = new Set<() => void>();
+  const redraw = () => {
+    for (const listener of listeners) listener();
+  };
+  return {
+    id: feature.id,
+    title: text("Key"),
+    perAddress: true,
+    gone: GONE,
+    frame(reader, address, snapshot, choices) {
+      if (!choices?.utc) localZone = reader.timeZone;
+      return entryFrame(reader, labelPath(observer.connection(address), address.path), snapshot, {
+        view: choices?.view,
+        history: open.get(formatAddress(address))?.history,
+        skipsQuestion: !settings.confirmsCellEdits(),
+      });
+    },
+    subscribe(address, options) {
+      const entries = new FollowedEntries(
+        {
+          clock: systemClock,
+          readPage: (request, signal) => observer.entries(address, request, signal),
+          findObstacle: (snapshot) => findObstacle(observer, address, snapshot),
+          findPollStop: () => observer.findPollStop(address),
+        },
+        options,
+      );
+      let chosen: Choices | undefined;
+      let switched: string | undefined;
+      const choose = (choices = chosen) => {
+        chosen = choices;
+        if (choices) entries.list.select(buildQuery(choices, choices.utc ? "UTC" : localZone, switched));
+      };
+      const switchMode = () => {
+        const find = chosen?.filter.trim();
+        switched = switched === find ? undefined : find;
+        choose();
+      };
+      open.set(formatAddress(address), { address, entries, history: new EditHistory(), switchMode });
+      return {
+        get state() {
+          return entries.state;
+        },
+        choose,
+        set: (changed) => entries.set(changed),
+        setVisibleRows: (ids) => entries.setVisibleRows(ids),
+        read: () => entries.read(),
+        refresh: () => entries.refresh(),
+        dispose() {
+          open.delete(formatAddress(address));
+          entries.dispose();
+        },
+      };
+    },
+    async edit(edit, address, snapshot) {
+      const outcome = await saveCell(edit, snapshot, (...submitted) => editor.submitCell(...submitted));
+      if (!outcome) return false;
+      const page = open.get(formatAddress(address));
+      page?.history.add(outcome);
+      page?.entries.list.refresh(snapshot.entries.find(({ rowId }) => rowId === edit.row));
+      return true;
+    },
+    async add(values, address, { edits: { add } }) {
+      if (!add) throw new Failure({ code: "notFound", what: text("The key no longer exists.") });
+      return submit(address, add, [address], values);
+    },
+    async actOnAll(action, rows, { entries, edits }) {
+      const targets = chosenBy(rows, entries, ({ rowId }) => rowId).map((entry) => entry.target());
+      const key = targets[0] && toParentAddress(targets[0]);
+      if (!key || !edits.delete) throw new Failure({ code: "changed", what: GONE });
+      if (action === "delete") await submit(key, edits.delete, targets);
+    },
+    onDidChange(listener) {
+      listeners.add(listener);
+      return () => listeners.delete(listener);
+    },
+    table: entryTable,
+    details: entryDetails,
+    exported: exportedEntries,
+    readCell: readEntryCell,
+    listMatches: (snapshot, view) =>
+      listEntryMatches(snapshot, view, (request, signal) => observer.entries(view.connection, request, signal)),
+    editActions: ["delete", "undo", "setTtl", "deleteKey"],
+    async act(action, id, address, snapshot, { timeZone }) {
+      const page = open.get(formatAddress(address));
+      const list = page?.entries.list;
+      const keyEdit = findSystem(observer.connection(address)?.system ?? "")?.edits?.find(
+        (one) => one.id === KEY_EDITS.get(action),
+      );
+      const entry = snapshot?.entries.find((one) => one.rowId === id);
+      const { add, delete: remove } = snapshot?.edits ?? {};
+      if (keyEdit) await submit(address, keyEdit, [address]);
+      else if ((action === "add" || action === "addFromFile") && add) await submit(address, add, [address]);
+      else if (action === "change" && snapshot && entry) await changeEntry(address, snapshot, entry);
+      else if (action === "delete" && remove && entry) await submit(address, remove, [entry.target()]);
+      else if (action === "open" && entry) await openEntry(entry);
+      else if (action === "undo") await page?.history.undo((undo) => editor.undo(address, undo)).finally(redraw);
+      else if (action === "askAgain") await setConfirmsCellEdits(true).then(redraw);
+      else if (action === "document" && snapshot)
+        await Promise.all([form.remember(snapshot.type, "json"), openCurrent(address)]);
+      else if (action === "reveal") await context.reveal(address);
+      else if (action === "showLag") await commands.executeCommand(`${SECTION}.${lag.show}`, toUri(address));
+      else if (action === "follow") page?.entries.follow();
+      else if (action === "switchMode") page?.switchMode();
+      else if (action === "more") list?.loadMore();
+      else if (action === "copy" && entry) await copyValue(entry);
+      else if (action === "nextRows") list?.nextRows();
+      else if (action === "firstRows") list?.firstRows();
+      else {
+        const start = await askStart(action, timeZone);
+        if (start) list?.select(start);
+      }
+    },
+  };
+
+  /** Runs an edit with its usual confirmation and report. Ctrl+Z in the page of `key` then takes it back, if anything can. */
+  async function submit(key: Address, edit: Edit, targets: readonly Address[], answers?: Answers): Promise<boolean> {
+    const outcome = await editor.submit(edit, targets, answers);
+    if (outcome) open.get(formatAddress(key))?.history.add(outcome.undo ? outcome : NO_OUTCOME);
+    return outcome !== undefined;
+  }
+
+  /** Asks for a value of one line in a box. Any other opens in the editor, with the reason if that cannot save it. */
+  async function changeEntry(key: Address, snapshot: EntriesSnapshot, entry: ListedEntry): Promise<void> {
+    const {
+      type,
+      edits: { change },
+    } = snapshot;
+    const replace = async () => {
+      if (change && (await submit(key, change, [entry.target()])))
+        open.get(formatAddress(key))?.entries.list.refresh(entry);
+    };
+    if (findEditable(type, entry, new Map(), getChangedColumn(type))) return replace();
+    const why = explainUnsaved(entry, settings.previewSize());
+    const actions = [
+      { title: l10n.t("Replace Value…"), run: replace },
+      ...(isSmallCollection(snapshot) ? [{ title: l10n.t("Open as JSON"), run: () => openCurrent(key) }] : []),
+    ];
+    await Promise.all([openEntry(entry), why && notify({ severity: "info", lines: [why], actions })]);
+  }
+
+  function openEntry(entry: Entry): Promise<void> {
+    const target = entry.target();
+    return openCurrent(isPin(target.part) ? target : { ...target, part: undefined });
+  }
+
+  function openCurrent(address: Address): Promise<void> {
+    services.documents.refreshAt(address);
+    return openDocument(toUri(address));
+  }
+}
+
+async function copyValue(entry: Entry): Promise<void> {
+  const value = copiedValue(entry);
+  if (value === undefined) throw new Failure({ code: "tooLarge", what: text("The value is too large to copy.") });
+  await copyText(value);
+}

@@ -1,0 +1,32 @@
+// A group's verdict for places that have no details beside it: the Overview, the tooltip of a tree's row, and a watch.
+import { clockTime, duration, joinSentences, type Text, text } from "../../../../core/text";
+import { isStanding } from "../../../../features/lag/malformed-records";
+import type { GroupLag } from "../../../../features/lag/snapshot";
+import { headline } from "./group-rows";
+
+export const LOOP_ADVICE = text(
+  "Look for an error in the consumer's log. If it fails on this record, fix the consumer or skip the record.",
+);
+
+/** How long work has waited, the verdict with its likely cause, and the time of the last progress. */
+export function describeFinding(group: GroupLag): Text {
+  const { malformed, verdict } = group;
+  // The sentence of a stall already has its time.
+  const lastProgressAt = verdict.state === "STALLED" ? undefined : verdict.lastProgressAt;
+  return [
+    ...describeOldest(group),
+    headline(group),
+    ...(lastProgressAt === undefined ? [] : [text("Last progress: {0}.", clockTime(lastProgressAt))]),
+    ...(malformed ? [text("The next record, {0}, is malformed.", malformed.name)] : []),
+    ...(malformed && isStanding(group) ? [malformed.fault] : []),
+  ].reduce(joinSentences);
+}
+
+/** A wait that began before the first look says little, and the verdict of a stopped group has no duration. */
+function describeOldest({ sample, verdict, timeLag }: GroupLag): Text[] {
+  const { state, isLowerBound, stalledFor, silentFor = 0 } = verdict;
+  if (sample.kind !== "group" || timeLag?.method !== "record" || !(isLowerBound || state === "STOPPED")) return [];
+  return timeLag.ms > (stalledFor ?? silentFor)
+    ? [text("The oldest unread record is {0} old.", duration(timeLag.ms))]
+    : [];
+}

@@ -1,0 +1,178 @@
+// Chooses the advice and the one button for a verdict. An edit is the button only where the evidence shows that it is the fix.
+
+import { formatAddress } from "../../../../core/address";
+import { clip } from "../../../../core/bytes";
+import type { LagKind, NextRecord, PartitionSample } from "../../../../core/contract/lag";
+import { plural, type Text, text } from "../../../../core/text";
+import { getDeadLetters } from "../../../../features/lag/dead-letters";
+import { listHeldUp } from "../../../../features/lag/held-up";
+import { countFailedJobs, jobFigures } from "../../../../features/lag/job-rows";
+import { isStanding } from "../../../../features/lag/malformed-records";
+import { type GroupLag, streamFigures, type VerdictState } from "../../../../features/lag/snapshot";
+import { listLagRules } from "../../../../features/rules/catalog";
+import { OPEN_LINK } from "../../frame/failure-link";
+import { linkRules } from "../../frame/rule-links";
+import type { Cause, NextStep } from "../monitors/cause";
+import { findLagCaveat, groupTone } from "../monitors/lag-figures";
+import { QUEUE_EDITS } from "../queues/queue-edits";
+import { findMalformed, type GetRecord, readNext } from "./blocking-record";
+import { LOOP_ADVICE } from "./finding-text";
+import { CONNECTOR_ACTIONS, GROUP_ACTIONS } from "./group-fixes";
+import { headline } from "./group-rows";
+import { hasEditableOffsets, PARTITION_ACTIONS, partitionRowId } from "./partition-table";
+import { chooseQueryStep } from "./query-details";
+
+const ADVICE: Partial<Record<VerdictState, Text>> = {
+  DATA_LOSS: text("Send the lost data again from its source, and raise the retention."),
+  STOPPED: text("Start a consumer, or look in its log for why it has stopped."),
+  STALLED: text("The consumer may hang or keep failing. Look for an error in its log."),
+  SILENT: text("The consumer may hang, or only be busy with a large batch."),
+  TXN_BLOCKED: text("Restart the producer that began the transaction, or wait for the transaction to time out."),
+  FALLING_BEHIND: text("Add consumers, or make them faster."),
+  REWOUND: text("Records are read a second time. If that is not intended, stop the group and reset its offsets."),
+};
+
+/** The button for trouble that must be fixed outside of the editor. */
+const WATCH = { id: "watch", label: text("Notify Me When It Recovers") };
+
+/** The verdict of a row, and what to do about it. @param actions those that the row offers */
+export function explainVerdict(group: GroupLag, actions: readonly string[], getRecord?: GetRecord): Cause {
+  const { sample, verdict } = group;
+  const { link } = sample;
+  const advice = ADVICE[verdict.state];
+  return {
+    finding: headline(group),
+    tone: sample.failure ? "error" : groupTone(group),
+    ...linkRules(listLagRules({ verdict })),
+    advice,
+    ...(advice && actions.includes(WATCH.id) && { button: WATCH }),
+    ...(link && { button: { id: OPEN_LINK, label: link.title, row: formatAddress(link.address) } }),
+    ...STEPS[sample.kind]?.(group, getRecord),
+  };
+}
+
+/** The failed jobs of a queue, which its verdict does not count. */
+export function explainFailedJobs({ sample }: GroupLag): Cause | undefined {
+  const failed = countFailedJobs(sample);
+  if (!failed) return undefined;
+  return {
+    finding: plural(failed, "1 job has failed.", "{0} jobs have failed."),
+    tone: "warning",
+    button: { id: "failed", label: text("Show Failed Jobs") },
+  };
+}
+
+const STEPS: Partial<Record<LagKind, (group: GroupLag, getRecord?: GetRecord) => NextStep>> = {
+  group: chooseGroupStep,
+  stream: chooseStreamStep,
+  jobs: chooseJobStep,
+  queue: chooseQueueStep,
+};
+
+function chooseQueueStep(group: GroupLag): NextStep {
+  const letters = getDeadLetters(group);
+  if (!letters) return {};
+  const advice = letters.reasons
+    ? text("Fix the cause, then send them back.")
+    : text("Peek to see their reasons. Fix the cause, then send them back.");
+  return { advice, button: QUEUE_EDITS.sendBack };
+}
+
+function chooseGroupStep(group: GroupLag, getRecord?: GetRecord): NextStep {
+  const { sample, verdict } = group;
+  const skip = getRecord && verdict.state !== "DATA_LOSS" ? chooseMalformedStep(group, getRecord) : undefined;
+  if (skip) return skip;
+  if (sample.query) return chooseQueryStep(verdict.state);
+  const edit = sample.connector?.halt ? "resumeConnector" : "restartConnector";
+  if (sample.connector?.edits.includes(edit))
+    return { advice: undefined, button: CONNECTOR_ACTIONS.find(({ id }) => id === edit) };
+  if (verdict.state === "FALLING_BEHIND") return { advice: adviseScaling(group) };
+  if (verdict.rejoins !== undefined) return chooseLoopStep(group, getRecord);
+  // Without a commit, the record at which a loop starts is unknown.
+  if (verdict.inputs.rejoins) return { advice: ADVICE.STALLED };
+  const caveat = findLagCaveat(group);
+  if (caveat) return { advice: caveat };
+  const [held] = listHeldUp(group);
+  if (held && isStanding(group))
+    return { button: { ...PARTITION_ACTIONS.open, row: partitionRowId(sample.id, held.sample) } };
+  return verdict.state === "STOPPED" || verdict.state === "DATA_LOSS" ? { button: GROUP_ACTIONS.unread } : {};
+}
+
+const MAX_QUOTE_LENGTH = 200;
+
+const quoteRecord = ({ topic, partition }: PartitionSample, { offset, value = "null" }: NextRecord): string =>
+  `${topic}/${partition}@${offset}: ${clip(value, MAX_QUOTE_LENGTH).replace(/\n\s*/g, " ")}`;
+
+/** A crash loop at a well-formed record. Nothing here depends on the members, which come and go. */
+function chooseLoopStep(group: GroupLag, getRecord?: GetRecord): NextStep {
+  const { sample, verdict } = group;
+  const held =
+    group.partitions.find(({ sample: own }) => own.topic === verdict.topic && own.partition === verdict.partition) ??
+    listHeldUp(group)[0];
+  if (!held) return {};
+  const row = partitionRowId(sample.id, held.sample);
+  const next = getRecord && readNext(held, getRecord);
+  return {
+    button: { ...PARTITION_ACTIONS.open, row },
+    ...(next?.is === "read" && next.record && { quote: quoteRecord(held.sample, next.record) }),
+    ...(hasEditableOffsets(sample) && { advice: LOOP_ADVICE, alternative: { ...PARTITION_ACTIONS.skip, row } }),
+  };
+}
+
+/** Outside of a share group, only one member reads a partition, so more members do not always help. */
+function adviseScaling({ sample, verdict, partitions }: GroupLag): Text | undefined {
+  if (sample.type === "share") return ADVICE.FALLING_BEHIND;
+  const worst = partitions.find(
+    ({ sample: { topic, partition } }) => topic === verdict.topic && partition === verdict.partition,
+  );
+  return worst?.hot
+    ? text(
+        "This partition carries much more than the others. Make its consumer faster, or spread the keys more evenly.",
+      )
+    : text("Make the consumers faster, or add more, up to one for each partition.");
+}
+
+function chooseMalformedStep(group: GroupLag, getRecord: GetRecord): NextStep | undefined {
+  const malformed = findMalformed(group, getRecord);
+  if (!malformed) return undefined;
+  const { sample, record } = malformed;
+  const name = `${sample.topic}/${sample.partition}@${record.offset}`;
+  const row = partitionRowId(group.sample.id, sample);
+  if (!hasEditableOffsets(group.sample))
+    return { advice: text("The next record, {0}, is malformed.", name), button: { ...PARTITION_ACTIONS.open, row } };
+  return {
+    advice: text(
+      "The next record, {0}, is malformed. If the consumer fails on it, fix the consumer or skip the record.",
+      name,
+    ),
+    quote: quoteRecord(sample, record),
+    button: { ...PARTITION_ACTIONS.skip, row },
+  };
+}
+
+function chooseStreamStep(group: GroupLag): NextStep {
+  if (!isStanding(group) || !streamFigures(group.sample)?.pending) return {};
+  return {
+    advice: text("If a consumer has died, claim its pending entries for one that is running."),
+    button: GROUP_ACTIONS.pending,
+  };
+}
+
+/** The ID of a state's action is the state itself. */
+function chooseJobStep(group: GroupLag): NextStep {
+  const { verdict, sample, lag } = group;
+  const active = { id: "active", label: text("Show Active Jobs") };
+  const waiting = { id: "waiting", label: text("Show Waiting Jobs") };
+  if (isStanding(group))
+    return {
+      advice: text("A worker may hang, or be busy with a long job. Look for an error in its log."),
+      button: jobFigures(sample)?.active ? active : waiting,
+    };
+  if (verdict.state === "FALLING_BEHIND") return { advice: text("Add workers, or make them faster."), button: waiting };
+  if (verdict.state !== "STOPPED") return { button: GROUP_ACTIONS.jobs };
+  // If a scheduler is missing, the verdict itself says how to start one.
+  const advice = jobFigures(sample)?.schedulerOption
+    ? undefined
+    : text("Start a worker, or look in its log for why it has stopped.");
+  return { advice, button: lag.total ? waiting : active };
+}

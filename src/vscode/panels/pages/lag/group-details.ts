@@ -1,0 +1,136 @@
+import { shown } from "../../../../core/bytes";
+import { groupBy } from "../../../../core/collections/group-by";
+import { duration, type LocaleContext, type Text, text } from "../../../../core/text";
+import { explainDeadLetters } from "../../../../core/wording/dead-letter-text";
+import { countFailedJobs, jobFigures } from "../../../../features/lag/job-rows";
+import { type GroupLag, type LagSnapshot, streamFigures, type Verdict } from "../../../../features/lag/snapshot";
+import { listLagRules } from "../../../../features/rules/catalog";
+import type { Section, Sentence } from "../../../../webview/panel/protocol/sections";
+import { OPEN_LINK, writeFailureLink } from "../../frame/failure-link";
+import type { Details } from "../../frame/kind";
+import { linkRules } from "../../frame/rule-links";
+import { isTrouble, TableWriter } from "../../frame/table-writer";
+import { type Cause, collapse, withoutButton, withoutLink, writeCause, writeSentence } from "../monitors/cause";
+import { findLagCaveat, groupLag, groupTone, rate, timeLag, timeLagMethod, VERDICT } from "../monitors/lag-figures";
+import { explainFailedJobs, explainVerdict } from "./group-cause";
+import { GROUP_ACTIONS, listFixes } from "./group-fixes";
+import { isStoppedGroup } from "./group-rows";
+import type { Extras } from "./kind-view";
+import { KIND_VIEWS } from "./kinds";
+import { lagChart } from "./lag-chart";
+import { listEvents } from "./lag-events";
+import { choosePeriod, readStory } from "./period";
+import { checkpointFacts } from "./query-details";
+
+export function groupDetails(
+  { groups, takenAt }: LagSnapshot,
+  id: string,
+  reader: LocaleContext,
+  actions: readonly string[],
+  extras: Extras = {},
+): Details | undefined {
+  const group = groups.find((candidate) => candidate.sample.id === id);
+  if (!group) return undefined;
+  const write = new TableWriter(reader);
+  const view = KIND_VIEWS[group.sample.kind];
+  const period = { from: takenAt - (extras.periodMs ?? choosePeriod().ms), to: takenAt };
+  const story = readStory(group, period);
+  const chart = lagChart(group, story, period, write);
+  const verdict = explainVerdict(group, actions, extras.getRecord);
+  const failed = explainFailedJobs(group);
+  const [cause, second] = failed && !isTrouble(groupTone(group)) ? [failed, verdict] : [verdict, failed];
+  const notes = [
+    ...(second && !hasOnlyFailures(group) ? [writeSentence(second, id, write)] : []),
+    ...listNotes(group, cause, write),
+  ];
+  const own = (view.sections?.(group, write, extras) ?? []).map((section) => withoutLink(section, cause));
+  const members = group.sample.query ? checkpointFacts(group.sample.query, write) : view.members(group.sample, write);
+  const facts = { ...factsSection(group, write), title: write.say(text("Statistics")) };
+  return {
+    title: view.formatName(id),
+    sections: [
+      writeCause(cause, id, write),
+      { kind: "sentences", id: "notes", lines: notes },
+      // Counts have no title, and would look like a part of the section above them.
+      ...own.filter(({ kind }) => kind === "counts"),
+      ...(chart ? [chart] : []),
+      ...listEvents(group, story.events, write),
+      ...own.filter(({ kind }) => kind !== "counts"),
+      // Where there are no partitions, the consumers are the evidence.
+      group.sample.kind === "group" ? collapse(members) : members,
+      view.sections && !hasDoubts(group) ? collapse(facts) : facts,
+      write.why(listReasons(group)),
+    ],
+    actions: withoutButton([...actions, ...listFixes(group)], cause),
+  };
+}
+
+/** Whether the statistics tell of a possible loss or an unverified figure, which must not be folded away. */
+function hasDoubts({ verdict, sample }: GroupLag): boolean {
+  const stream = streamFigures(sample);
+  return verdict.lossIn !== undefined || stream?.lost !== undefined || stream?.isExact === false;
+}
+
+/** Whether a job queue's verdict says no more than the number of its failed jobs. */
+function hasOnlyFailures({ verdict, sample }: GroupLag): boolean {
+  const { waiting, blocked, isPaused, mayLackOverdue } = jobFigures(sample) ?? {};
+  return verdict.state === "OK" && !(waiting || blocked || isPaused || mayLackOverdue);
+}
+
+/** What the verdict does not cover: one sentence for each other kind of trouble, and the topics that were left. */
+function listNotes(group: GroupLag, { button }: Cause, write: TableWriter): readonly Sentence[] {
+  const { verdict, partitions, sample } = group;
+  const line = (message: Text | undefined, tone: Sentence["tone"], stated?: Verdict): Sentence[] =>
+    message ? [{ text: write.say(message), tone, ...(stated && linkRules(listLagRules({ verdict: stated }))) }] : [];
+  const verdicts = partitions.map((partition) => partition.verdict);
+  const others = verdicts.filter(({ state }) => state !== verdict.state && isTrouble(VERDICT[state].tone));
+  return [
+    ...[...groupBy(others, ({ state }) => state)].flatMap(([state, [first]]) =>
+      line(first?.text, VERDICT[state].tone, first),
+    ),
+    ...line([verdict, ...verdicts].find(({ warning }) => warning)?.warning, "error"),
+    ...(sample.deadLetterQueues ?? []).map(
+      ({ id, letters }): Sentence => ({
+        text: write.say(text("{0}: {1}", shown(id), explainDeadLetters(letters))),
+        tone: "warning",
+        link: { label: write.say(GROUP_ACTIONS.queue.label), action: GROUP_ACTIONS.queue.id, row: id },
+      }),
+    ),
+    ...line(findLagCaveat(group) ? undefined : verdict.caveat, "muted"),
+    // Without partitions, the verdict itself gives the reason.
+    ...line(partitions.length ? sample.problem?.why : undefined, "warning"),
+    ...line(
+      sample.leftTopics &&
+        text("The group has left {0}, which does not count for its verdict.", sample.leftTopics.join(", ")),
+      "muted",
+    ),
+    ...(sample.link && button?.id !== OPEN_LINK
+      ? [{ text: "", ...writeFailureLink(sample.link, (title) => write.say(title)) }]
+      : []),
+  ];
+}
+
+/** The rule, and how the time lag was measured. */
+function listReasons({ verdict, timeLag: lag, sample }: GroupLag): readonly Text[] {
+  const failed = countFailedJobs(sample)
+    ? [text("The library keeps a job as failed when it will not try it again. Each job has its own error.")]
+    : [];
+  return [...failed, verdict.rule, ...(lag ? [timeLagMethod(lag, KIND_VIEWS[sample.kind].timeLagMethod)] : [])];
+}
+
+/** The figures that are known, and that the verdict does not state. */
+function factsSection(group: GroupLag, write: TableWriter): Section {
+  const { sample, verdict, rates, lag } = group;
+  const isSum = !isStoppedGroup(group) && group.partitions.filter((partition) => partition.sample.lag).length > 1;
+  return write.facts("facts", [
+    [text("Total lag"), isSum || (lag.total !== undefined && !lag.complete) ? groupLag(group) : undefined],
+    [text("Time lag"), group.timeLag && timeLag(group.timeLag)],
+    [text("Produced"), rates.in === undefined ? undefined : rate(rates.in)],
+    [text("Consumed"), rates.out === undefined ? undefined : rate(rates.out)],
+    [
+      text("Unread records are deleted in"),
+      verdict.lossIn === undefined || verdict.warning ? undefined : duration(verdict.lossIn),
+    ],
+    ...KIND_VIEWS[sample.kind].facts(sample),
+  ]);
+}

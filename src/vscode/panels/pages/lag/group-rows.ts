@@ -1,0 +1,162 @@
+import { shown } from "../../../../core/bytes";
+import type { GroupSample, LagKind } from "../../../../core/contract/lag";
+import { count, duration, joinSentences, type LocaleContext, type Text, text } from "../../../../core/text";
+import { explainDeadLetters } from "../../../../core/wording/dead-letter-text";
+import { getDeadLetters } from "../../../../features/lag/dead-letters";
+import { isMemberless } from "../../../../features/lag/facts";
+import { groupRank } from "../../../../features/lag/judge";
+import { LAG_KINDS } from "../../../../features/lag/kinds";
+import {
+  type GroupLag,
+  type LagSnapshot,
+  listMissing,
+  VERDICTS,
+  type VerdictState,
+} from "../../../../features/lag/snapshot";
+import type { Period } from "../../../../webview/panel/protocol/sections";
+import type { Cell, Row } from "../../../../webview/panel/protocol/table";
+import type { Table } from "../../frame/kind";
+import { isTrouble, NONE, TableWriter, writeRows } from "../../frame/table-writer";
+import { cellWords, findLagCaveat, groupLag, rowTone, timeLagCell, VERDICT } from "../monitors/lag-figures";
+import type { KindView } from "./kind-view";
+import { KIND_VIEWS, listViews } from "./kinds";
+import { sparkCell } from "./lag-spark";
+
+export const formatRowCount = ([view, other]: readonly KindView[], all: number): Text =>
+  view && !other ? view.summarize(all) : text("{0} queues and groups", count(all));
+
+/** Whether a row is in trouble, or may be: a silent consumer can be one that hangs. */
+export const needsLook = (group: GroupLag): boolean => isTrouble(rowTone(group)) || group.verdict.state === "SILENT";
+
+/** All rows of the panel, worst first, and their facets. Without the parts that only visible rows need. */
+export async function groupTable(
+  snapshot: LagSnapshot,
+  reader: LocaleContext,
+  actions: (sample: GroupSample) => readonly string[],
+  offered?: readonly LagKind[],
+): Promise<Table> {
+  const { groups, takenAt } = snapshot;
+  const write = new TableWriter(reader);
+  const views = listViews(groups, offered);
+  const verdicts = groups.map(({ verdict }) => verdict.state);
+  // A filter stays when its last row has gone, since it may still hide the others.
+  const facets = listViews([], offered).flatMap((view) => {
+    const rows = groups.filter(({ sample }) => KIND_VIEWS[sample.kind] === view);
+    return view.facets.map(({ id, label, ...parts }) => write.facet(id, label, { rows, ...parts }));
+  });
+  // The snapshot is sorted by verdict, which does not count failed jobs.
+  const urgent = groups.filter(needsLook);
+  const sorted = [...urgent, ...groups.filter((group) => !needsLook(group))];
+  return {
+    ...(urgent[0] && { suggested: urgent[0].sample.id }),
+    rows: await writeRows(sorted, (group) => groupRow(group, reader, actions(group.sample))),
+    facets: [write.states("verdict", text("Verdict"), VERDICTS, VERDICT, verdicts), ...facets],
+    takenAt,
+    summary: write.summary(groups, rowTone, (all) => formatRowCount(views, all)),
+    missing: write.missing(listMissing(snapshot)),
+  };
+}
+
+/** @param range only for a visible row: adds the tooltips, and the line chart of the lag in that time */
+export function groupRow(group: GroupLag, reader: LocaleContext, actions: readonly string[], range?: Period): Row {
+  const closely = range !== undefined;
+  const caveat = closely ? findLagCaveat(group) : undefined;
+  const write = new TableWriter(reader);
+  const { sample, verdict } = group;
+  const view = KIND_VIEWS[sample.kind];
+  return {
+    id: sample.id,
+    cells: {
+      group: view.formatName(sample.id),
+      verdict: {
+        ...write.state({ word: cellWords(group), tone: rowTone(group) }),
+        ...(closely ? { title: write.say(headline(group)) } : {}),
+        sort: groupRank(group),
+      },
+      lag: {
+        ...write.figure(groupLag(group), group.lag.total?.toString(), sample.problem?.why ?? caveat ?? leftLag(group)),
+        ...(caveat && { icon: { name: "info", label: write.say(caveat) } }),
+      },
+      timeLag: timeLagCell(group, write, view.timeLagMethod),
+      trend: sparkCell(group, write, range),
+      cause: needsLook(group) ? write.say(headline(group)) : "",
+      eta: etaCell(group, write),
+      ...view.cells(group, write, closely),
+    },
+    search: [sample.id, ...(sample.members ?? []).map(({ clientId, host }) => `${clientId} ${host}`)].join("\n"),
+    facets: {
+      verdict: [verdict.state],
+      ...Object.fromEntries(view.facets.map(({ id, getValues }) => [id, getValues(group)])),
+    },
+    actions,
+  };
+}
+
+/** Whether the verdict is that the whole group has no members, and states its whole lag. */
+export const isStoppedGroup = (group: GroupLag): boolean =>
+  group.verdict.state === "STOPPED" &&
+  isMemberless(group.sample.phase) &&
+  group.lag.complete &&
+  group.sample.kind === "group";
+
+/** The verdict of a group, after its reason if that is a halted connector. */
+export function headline(group: GroupLag): Text {
+  const letters = getDeadLetters(group);
+  if (letters) return explainDeadLetters(letters);
+  const { halt, name = "" } = group.sample.connector ?? {};
+  if (!halt) return formatVerdict(group);
+  const reason =
+    halt === "paused"
+      ? text("The connector {0} is paused.", shown(name))
+      : text("The connector {0} is stopped.", shown(name));
+  return joinSentences(reason, formatVerdict(group));
+}
+
+/** The verdict of a group as one sentence. It names no partition if it is about all of them. */
+function formatVerdict(group: GroupLag): Text {
+  const { verdict, lag, leftLag: left = 0n } = group;
+  if (isStoppedGroup(group)) {
+    const stopped = text("The group has no members; {0}.", LAG_KINDS.group.formatBacklog(lag.total ?? 0n));
+    return group.sample.failure ? joinSentences(group.sample.failure, stopped) : stopped;
+  }
+  return verdict.state === "OK" && (lag.total ?? 0n) === left ? verdict.summary : verdict.text;
+}
+
+const leftLag = (group: GroupLag): Text | undefined =>
+  group.leftLag === undefined
+    ? undefined
+    : text("Includes {0} in topics that the group has left.", count(group.leftLag));
+
+/**
+ * When unread records will be lost, if that is soon; otherwise when the group will have caught up, or how long records
+ * are kept.
+ */
+function etaCell({ verdict: { eta, lossIn, warning } }: GroupLag, write: TableWriter): Cell {
+  const loss = lossIn === undefined ? undefined : text("loss in {0}", duration(lossIn));
+  if (loss && warning) return write.cell(loss, { tone: "error", sort: -1, title: warning });
+  return eta === undefined ? write.muted(loss ?? NONE) : write.cell(duration(eta), { sort: Math.round(eta) });
+}
+
+/** Whether the group needs attention. */
+const inTrouble = (state: VerdictState): boolean => isTrouble(VERDICT[state].tone);
+
+/** Whether the group keeps up again, or will soon. */
+const isWell = (state: VerdictState): boolean => state === "OK" || state === "TXN_TAIL" || state === "CATCHING_UP";
+
+interface Notice {
+  readonly kind: "trouble" | "recovered";
+}
+
+/**
+ * The notification for a watched group, if any: when it gets into trouble, when unread records have been deleted as
+ * well, and when it has recovered. A rebalance or a missing sample causes none.
+ * @param told the verdict of the last notification
+ */
+export function buildNotice(told: VerdictState | undefined, state: VerdictState): Notice | undefined {
+  const wasInTrouble = told !== undefined && inTrouble(told);
+  if (inTrouble(state)) {
+    const isWorse = state === "DATA_LOSS" && told !== "DATA_LOSS";
+    return !wasInTrouble || isWorse ? { kind: "trouble" } : undefined;
+  }
+  return wasInTrouble && isWell(state) ? { kind: "recovered" } : undefined;
+}

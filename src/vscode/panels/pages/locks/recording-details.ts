@@ -1,0 +1,95 @@
+import { clockFormat, count, plural, type Text, text } from "../../../../core/text";
+import type { HoldEvent, LockFinding, RecordedRow, Recording } from "../../../../features/locks/recording/snapshot";
+import type { GetTimeline } from "../../../../features/locks/recording/unknown-holders";
+import type { Section } from "../../../../webview/panel/protocol/sections";
+import type { Details } from "../../frame/kind";
+import type { TableWriter } from "../../frame/table-writer";
+import { collapse } from "../monitors/cause";
+import { writeHoldLanes } from "./hold-lanes";
+import { MAX_EXPLAINED, selectFindings, writeFindings } from "./lock-findings";
+import { FIND } from "./lock-page";
+import { listRowFindings, nameRecordedRow } from "./recording-rows";
+
+/** The details of a recorded lock: its findings, its timeline and the evidence. A pattern shows those of its worst lock. */
+export function writeRecordedDetails(
+  recording: Recording,
+  row: RecordedRow,
+  getTimeline: GetTimeline,
+  write: TableWriter,
+): Details {
+  const all = listRowFindings(recording, row);
+  const locks = row.pattern?.locks ?? [];
+  const lock = locks.find(({ id }) => all[0]?.locks.some((one) => one.id === id)) ?? findLongest(locks) ?? row;
+  const findings = selectFindings(recording.findings, [lock]);
+  const timeline = getTimeline(lock.id);
+  const further = all.length - Math.min(findings.length, MAX_EXPLAINED);
+  const notes: readonly Text[] = [
+    ...(row.expired ? [plural(row.expired, "1 hold ended by expiry.", "{0} holds ended by expiry.")] : []),
+    ...(lock === row ? [] : [text("This is {0}. Expand the row for the other locks.", nameRecordedRow(lock))]),
+    ...(row.pattern?.hasMore ? [text("It lists {0} of them, and its figures cover all.", count(locks.length))] : []),
+    ...(further ? [plural(further, "There is 1 more finding.", "There are {0} more findings.")] : []),
+    ...(timeline?.lanes.length ? [] : [text("The recording has no timeline of this lock.")]),
+  ];
+  return {
+    title: nameRecordedRow(row),
+    actions: findings.length ? [] : [FIND.id],
+    sections: [
+      {
+        kind: "sentences",
+        id: "notes",
+        lines: notes.length ? [{ text: notes.map((note) => write.say(note)).join(" ") }] : [],
+      },
+      ...writeFindings(findings, row.id, write),
+      ...writeHoldLanes(timeline, "recording", write),
+      ...writeCommands(findings.slice(0, MAX_EXPLAINED), write),
+      writeEvents(skipToEvidence(timeline?.events ?? [], findings), write),
+    ],
+  };
+}
+
+const findLongest = (locks: readonly RecordedRow[]): RecordedRow | undefined =>
+  locks.toSorted((one, other) => (other.longestMs ?? 0) - (one.longestMs ?? 0))[0];
+
+const formatMoment = (at: number, { reader }: TableWriter): string => clockFormat(reader.timeZone).format(at);
+
+/** The commands behind the findings, as a log that can be copied into a bug report. */
+function writeCommands(findings: readonly LockFinding[], write: TableWriter): Section[] {
+  const commands = findings.flatMap((finding) => finding.commands).sort((one, other) => one.at - other.at);
+  const width = Math.max(0, ...commands.map(({ client }) => client.length));
+  const lines = new Set(
+    commands.map(({ at, client, command }) => `${formatMoment(at, write)}  ${client.padEnd(width)}  ${command}`),
+  );
+  if (!lines.size) return [];
+  const note = write.say(plural(lines.size, "1 command", "{0} commands"));
+  return [collapse({ ...write.code("commands", text("Evidence"), [...lines].join("\n")), note })];
+}
+
+/** Leaves out the holds before the first one that a finding is about, which would push it out of sight. */
+function skipToEvidence(events: readonly HoldEvent[], findings: readonly LockFinding[]): readonly HoldEvent[] {
+  const [first = 0] = findings
+    .flatMap(({ commands }) => commands.map(({ at }) => at))
+    .sort((one, other) => one - other);
+  const start = events.findLastIndex(({ at, what }) => at <= first && (what === "acquired" || what === "found"));
+  return events.slice(Math.max(0, start));
+}
+
+const MISUSES: readonly HoldEvent["what"][] = ["lateRelease", "lateRenewal"];
+
+const writeEvents = (events: readonly HoldEvent[], write: TableWriter): Section =>
+  write.table(
+    "events",
+    text("What Happened"),
+    [
+      write.column("time", text("Time"), { minWidth: 116, grow: 0, essential: true }),
+      write.column("client", text("Client"), { minWidth: 90, essential: true, isName: true }),
+      write.column("event", text("Event"), { minWidth: 140, grow: 3, essential: true }),
+    ],
+    events.map(({ at, client = "", what, text: message }, index) => ({
+      id: `${index}`,
+      cells: {
+        time: { text: formatMoment(at, write), sort: at },
+        client,
+        event: write.cell(message, { tone: MISUSES.includes(what) ? "error" : undefined }),
+      },
+    })),
+  );

@@ -1,0 +1,130 @@
+import { shown } from "../../../../core/bytes";
+import { groupBy, indexBy } from "../../../../core/collections/group-by";
+import { gapText } from "../../../../core/coverage";
+import { paragraph } from "../../../../core/failure";
+import { count, joinWithComma, plural, type Text, text } from "../../../../core/text";
+import { inSense } from "../../../../core/wording/in-sense";
+import { shortLockName } from "../../../../features/locks/labels";
+import type { LockFinding, RecordedRow, Recording } from "../../../../features/locks/recording/snapshot";
+import { explainUnknownHolder, type GetTimeline } from "../../../../features/locks/recording/unknown-holders";
+import type { RecordingState } from "../../../../observer/monitors/lock-recordings";
+import type { Cell, Column, Row } from "../../../../webview/panel/protocol/table";
+import type { Table } from "../../frame/kind";
+import { isTrouble, NONE, type TableWriter, writeRows } from "../../frame/table-writer";
+import { holdTime } from "./hold-lanes";
+import { countByRule, findingWord, needsAttention, selectFindings } from "./lock-findings";
+import { FIND } from "./lock-page";
+
+interface ListedRow {
+  readonly row: RecordedRow;
+  /** The pattern that a lock is listed below. */
+  readonly parent?: RecordedRow;
+}
+
+export const recordedById = indexBy(
+  ({ rows }: Recording): readonly ListedRow[] =>
+    rows.flatMap((row) => [{ row }, ...(row.pattern?.locks ?? []).map((lock) => ({ row: lock, parent: row }))]),
+  ({ row }) => row.id,
+);
+
+export const listRowFindings = ({ findings }: Recording, row: RecordedRow): readonly LockFinding[] =>
+  selectFindings(findings, row.pattern?.locks ?? [row]);
+
+export function nameRecordedRow(row: RecordedRow): string {
+  const name = row.pattern ? shown(row.name) : shortLockName(row);
+  return row.database === undefined ? name : `db${row.database} › ${name}`;
+}
+
+export const listRecordingColumns = (write: TableWriter): readonly Column[] => [
+  write.column("lock", text("Lock"), { grow: 4, minWidth: 130, essential: true, isName: true }),
+  {
+    ...write.figures("holds", text("Holds"), 60, text("How often the lock was held during the recording.")),
+    priority: 2,
+  },
+  {
+    ...write.figures("median", text("Median"), 70, text("The median of the holds whose start and end were recorded.")),
+    priority: 1,
+  },
+  {
+    ...write.figures(
+      "longest",
+      text("Longest"),
+      74,
+      text("The longest hold. If the lock expired in use, it counts until the holder tried to release or renew it."),
+    ),
+    priority: 3,
+  },
+  {
+    ...write.figures("ttl", text("TTL"), 64, text("The time to live that the longest hold began with.")),
+    priority: 3,
+  },
+  {
+    ...write.figures(
+      "wait",
+      text("Longest Wait"),
+      112,
+      text("The longest time for which a client tried to acquire the lock."),
+    ),
+    priority: 1,
+    narrow: { minWidth: 70, label: write.say(inSense("duration", text("Wait"))) },
+  },
+  write.column("problem", text("Problem"), { grow: 3, minWidth: 170, optional: true }),
+];
+
+/** "1,482 holds, 1 expired in use" */
+export const summarizeRecording = ({ holds, findings }: Recording): Text =>
+  countByRule(findings)
+    .map(({ words }) => words)
+    .reduce(joinWithComma, plural(holds, "1 hold", "{0} holds"));
+
+export async function writeRecordingTable(
+  { recording, failure }: RecordingState,
+  getTimeline: GetTimeline,
+  write: TableWriter,
+): Promise<Table> {
+  const { rows, gaps } = recording;
+  const worst = rows.find((row) => listRowFindings(recording, row).some(needsAttention));
+  const unknown = explainUnknownHolder(recording, getTimeline);
+  const warnings = [
+    ...(failure ? [paragraph(failure, (part) => write.say(part))] : []),
+    ...gaps.map((gap) => write.say(gapText(gap))),
+    ...(unknown ? [write.say(unknown)] : []),
+  ];
+  return {
+    ...(worst && { suggested: worst.id }),
+    rows: await writeRows([...recordedById(recording).values()], (listed) => writeRow(recording, listed, write)),
+    facets: [],
+    summary: write.say(summarizeRecording(recording)),
+    missing: [...new Set(warnings)].map((warning) => ({ text: warning, tone: "warning" })),
+  };
+}
+
+function writeRow(recording: Recording, { row, parent }: ListedRow, write: TableWriter): Row {
+  const findings = listRowFindings(recording, row);
+  const state = findings[0] && findingWord(findings[0]);
+  const problems = findings.filter((finding, index) => index === 0 || needsAttention(finding));
+  const words = [...groupBy(problems, ({ rule }) => rule).values()].flatMap(([first]) =>
+    first ? findingWord(first).word : [],
+  );
+  const expired = findings.find((finding) => finding.overrunMs !== undefined && needsAttention(finding));
+  const writeTime = (ms: number | undefined) => write.figure(ms === undefined ? NONE : holdTime(ms), ms);
+  const name = nameRecordedRow(row);
+  const lock: Cell = state ? { text: name, icon: { name: state.tone, label: write.say(state.word) } } : name;
+  return {
+    id: row.id,
+    ...(parent && { parent: parent.id }),
+    ...(row.pattern && { startsFolded: true }),
+    ...(state && isTrouble(state.tone) && { tone: state.tone }),
+    cells: {
+      lock,
+      holds: write.figure(count(row.holds), row.holds),
+      median: writeTime(row.medianMs),
+      longest: { ...writeTime(row.longestMs), ...(expired && { tone: findingWord(expired).tone }) },
+      ttl: row.ttlMs === null ? write.figure(text("none"), Number.MAX_SAFE_INTEGER) : writeTime(row.ttlMs),
+      wait: writeTime(row.longestWaitMs),
+      ...(state && { problem: write.cell(words.reduce(joinWithComma), { tone: state.tone }) }),
+    },
+    search: findings.flatMap(({ clients }) => clients).join("\n"),
+    actions: [FIND.id],
+  };
+}

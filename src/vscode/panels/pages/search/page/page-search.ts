@@ -1,0 +1,169 @@
+import type { Address } from "../../../../../core/address";
+import type { Answers } from "../../../../../core/contract/edit";
+import { systemClock } from "../../../../../core/deadline";
+import type { MonitorState } from "../../../../../features/subscription";
+import {
+  CONSUMERS_TAB,
+  PageReading,
+  type PageReadingParts,
+  type PageState,
+  SEARCH_TAB,
+} from "../../../../../observer/pages/page-reading";
+import type { Choices } from "../../../../../webview/panel/protocol/messages";
+import { type Query, type SearchChoices, WHOLE_HISTOGRAM } from "../../../../../webview/panel/protocol/search";
+import type { InitialChoices, PanelSubscription } from "../../../frame/kind";
+import type { PlacesSnapshot } from "../panel-search";
+import { findScope } from "./page-histogram";
+
+/** What a page needs of the editor. */
+export interface PageHost
+  extends Pick<PageReadingParts, "sessions" | "lag" | "lagIntervalMs" | "isProduction" | "clock"> {
+  mayPoll(address: Address): boolean;
+  runEdit(id: string, target: Address, answers: Answers): Promise<void>;
+  showLag(group: Address): Promise<void>;
+  /** Selects the first tab of the page at an address, with another range. */
+  showRange(address: Address, range: Partial<SearchChoices>): void;
+  /** Calls the listener after an edit at or below an address. Returns a function that removes it. */
+  onDidEdit(address: Address, listener: () => void): () => void;
+}
+
+/** A search with the page around it. Before its first step has ended, it has no places. */
+export interface PageSnapshot extends PlacesSnapshot {
+  readonly page?: PageState;
+}
+
+/** Selects the search of a page. The filter of another tab would narrow its rows without a box that shows it. */
+export const FIRST_TAB: InitialChoices = { tab: SEARCH_TAB, filter: "" };
+
+const NOTHING_FOUND: PlacesSnapshot = { takenAt: 0, hits: [], places: [], hidden: 0 };
+
+/** Milliseconds from the first step of the search to the requests for facts, in which its rows are drawn. */
+export const FACTS_DELAY_MS = 100;
+
+interface PageSearchParts extends Omit<PageReadingParts, "changed"> {
+  resolveTab(chosen: string | undefined): string;
+  createSearch(listener: () => void): PanelSubscription<PlacesSnapshot>;
+  listener(state: MonitorState<PageSnapshot>): void;
+  onDispose?(): void;
+}
+
+/** The subscription of a page. Its search keeps its rows behind another tab, as it does in a hidden panel. */
+export class PageSearch implements PanelSubscription<PageSnapshot> {
+  state: MonitorState<PageSnapshot> = { status: "waiting" };
+  private readonly inner: PanelSubscription<PlacesSnapshot>;
+  private readonly reading: PageReading;
+  private tab = SEARCH_TAB;
+  private paused = false;
+  private isHidden = false;
+  private isLive = false;
+  /** False while the facts wait for the first rows. */
+  private mayRead = false;
+  private cancelDelay: (() => void) | undefined;
+  private isPublishing = false;
+  private isDisposed = false;
+
+  constructor(private readonly parts: PageSearchParts) {
+    this.reading = new PageReading({
+      ...parts,
+      // Whoever follows the records has asked for polling.
+      mayPoll: () => (this.isLive && !this.paused) || parts.mayPoll(),
+      changed: () => this.publishSoon(),
+    });
+    this.inner = parts.createSearch(() => {
+      this.cancelDelay ??= (parts.clock ?? systemClock).after(FACTS_DELAY_MS, () => {
+        this.mayRead = true;
+        this.updateReading();
+      });
+      this.reading.setScope(findScope(parts.address, this.inner.state.snapshot));
+      if (this.tab === SEARCH_TAB) this.publish();
+    });
+  }
+
+  search(query: Query, isRestored: boolean): void {
+    this.isLive = query.live;
+    this.inner.search?.(query, isRestored);
+    if (this.tab !== SEARCH_TAB) this.updateSearch();
+    if (!isRestored) this.reading.refresh();
+    this.updateReading();
+  }
+
+  more(place: string, isAlways?: boolean): void {
+    if (place === WHOLE_HISTOGRAM) this.reading.requestHistogram();
+    else this.inner.more?.(place, isAlways);
+  }
+
+  choose(choices: Choices): void {
+    this.inner.choose?.(choices);
+    const tab = this.parts.resolveTab(choices.tab);
+    if (tab === this.tab) return;
+    this.tab = tab;
+    this.mayRead = true;
+    this.updateSearch();
+    this.updateReading();
+    this.publish();
+  }
+
+  set({ paused = this.paused, isHidden = false }: { readonly paused?: boolean; readonly isHidden?: boolean }): void {
+    this.paused = paused;
+    this.isHidden = isHidden;
+    this.updateSearch();
+    this.updateReading();
+  }
+
+  setVisibleRows(ids: readonly string[]): void {
+    this.reading.setVisibleRows(ids);
+  }
+
+  /** Each part of the page is read when it is shown. */
+  read(): void {}
+
+  refresh(): void {
+    if (this.tab === SEARCH_TAB) this.inner.refresh();
+    this.reading.refresh();
+  }
+
+  /** Reads the facts and the shown tab after an edit. A search of records stays, since an edit does not change them. */
+  expire(): void {
+    if (this.inner.state.snapshot?.isTable) this.inner.refresh();
+    this.reading.refresh();
+  }
+
+  dispose(): void {
+    this.isDisposed = true;
+    this.cancelDelay?.();
+    this.inner.dispose();
+    this.reading.dispose();
+    this.parts.onDispose?.();
+  }
+
+  private updateSearch(): void {
+    const isHidden = this.isHidden || this.tab !== SEARCH_TAB;
+    this.inner.set({ paused: this.paused || isHidden, isHidden });
+  }
+
+  private updateReading(): void {
+    if (this.mayRead && !this.isDisposed) this.reading.show(this.isHidden ? undefined : this.tab);
+  }
+
+  /** Each part of the page reports a change of its own, and they often change together. */
+  private publishSoon(): void {
+    if (this.isPublishing) return;
+    this.isPublishing = true;
+    queueMicrotask(() => {
+      this.isPublishing = false;
+      if (!this.isDisposed) this.publish();
+    });
+  }
+
+  private publish(): void {
+    const { tab } = this;
+    const page = this.reading.state;
+    const snapshot = { ...(this.inner.state.snapshot ?? NOTHING_FOUND), page };
+    const { snapshot: content, failure } = (tab === CONSUMERS_TAB ? page.consumers : page.tabs.get(tab)) ?? {};
+    this.state =
+      tab === SEARCH_TAB
+        ? { ...this.inner.state, snapshot }
+        : { status: failure ? "failed" : content ? "done" : "waiting", snapshot, failure };
+    this.parts.listener(this.state);
+  }
+}

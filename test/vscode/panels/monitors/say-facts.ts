@@ -1,5 +1,0 @@
-import type { FrameParts } from "../../../../src/vscode/panels/kind";
-
-/** The facts of a heading as a user reads them. */
-export const sayFacts = ({ heading }: Pick<FrameParts, "heading">): readonly string[] =>
-  heading.facts.map(({ text, value }) => text.replace("{0}", `${value}`));

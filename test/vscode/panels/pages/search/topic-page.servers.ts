@@ -1,0 +1,266 @@
+// @needs kafka
+
+import assert from "node:assert/strict";
+import { servers } from "../../../../../dev/servers/shared";
+import { english, text } from "../../../../../src/core/text";
+import type { Observer } from "../../../../../src/observer/observer";
+import { POLL_MS } from "../../../../../src/observer/pages/page-reading";
+import { createPlainObserver } from "../../../../../src/observer/plain-host";
+import type { PanelKind } from "../../../../../src/vscode/panels/frame/kind";
+import { TableWriter } from "../../../../../src/vscode/panels/frame/table-writer";
+import { selectTab } from "../../../../../src/vscode/panels/frame/tabs/select-tab";
+import { searchFrame, searchTable } from "../../../../../src/vscode/panels/pages/search/hit-rows";
+import { FACTS_DELAY_MS } from "../../../../../src/vscode/panels/pages/search/page/page-search";
+import { withPages } from "../../../../../src/vscode/panels/pages/search/page/with-pages";
+import { PanelSearch, type PlacesSnapshot } from "../../../../../src/vscode/panels/pages/search/panel-search";
+import { buildSearchHeading } from "../../../../../src/vscode/panels/pages/search/search-heading";
+import { cellText } from "../../../../../src/webview/panel/lines";
+import { type SearchChoices, WHOLE_HISTOGRAM } from "../../../../../src/webview/panel/protocol/search";
+import { buildQuery, EVERYTHING } from "../../../../../src/webview/panel/search/choices";
+import { eventually } from "../../../../support/eventually";
+import { ManualClock } from "../../../../support/manual-clock";
+import { at } from "../../../../systems/kafka/opened";
+import { Tools } from "../../../../systems/kafka/tools";
+import { choices } from "../../../../webview/panel/example";
+
+const sum = (counts: readonly number[] = []) => counts.reduce((all, count) => all + count, 0);
+
+describe("the page of a topic", () => {
+  const { kafka } = servers();
+  const tools = new Tools(kafka);
+  const createTopic = tools.topicFactory("page");
+  const write = (topic: string, length: number, partition = 0) =>
+    tools.produce(
+      topic,
+      Array.from({ length }, (_, id) => ({ key: `${id}`, value: `{"id":${id}}` })),
+      partition,
+    );
+  let observer: Observer;
+  let clock: ManualClock;
+  let close = () => {};
+
+  beforeEach(() => {
+    clock = new ManualClock();
+    observer = createPlainObserver({
+      profiles: [{ name: "p", connections: [{ system: "kafka", brokers: kafka.brokers }] }],
+    });
+  });
+  afterEach(async () => {
+    close();
+    await observer.dispose();
+  });
+  after(() => tools.cleanUp());
+
+  const getConnection = () => observer.connection(at()) ?? assert.fail();
+  const listSent = () =>
+    observer
+      .sent(getConnection())
+      .after(0)
+      .map(({ operation }) => operation)
+      .join();
+
+  const search: PanelKind<PlacesSnapshot> = {
+    id: "search",
+    title: text("Search"),
+    frame: (reader, address, snapshot) => ({
+      ...searchFrame(reader, false, snapshot),
+      heading: buildSearchHeading(new TableWriter(reader), observer, address, snapshot, undefined),
+    }),
+    subscribe: (address, options) => new PanelSearch(observer, address, () => [], options),
+    table: (snapshot, view) => searchTable(snapshot, view, () => ""),
+    details: () => undefined,
+    exported: () => assert.fail(),
+    act: () => assert.fail(),
+  };
+
+  /** Opens the page as its controller does. With a tab, it is restored on that tab, and has no search. */
+  async function open(topic: string, tab?: string, mayPoll = true) {
+    const address = at("topics", topic);
+    const edits: unknown[] = [];
+    const kind = withPages(search, {
+      sessions: observer,
+      lag: (await observer.monitors()).lag,
+      clock,
+      lagIntervalMs: () => 1_000,
+      mayPoll: () => mayPoll,
+      isProduction: () => !mayPoll,
+      runEdit: async (id, { path }, answers) => void edits.push([id, path.join("/"), answers]),
+      showLag: () => assert.fail(),
+      showRange: () => assert.fail(),
+      onDidEdit: () => () => {},
+    });
+    const view = { reader: english(), connection: address, choices: { ...choices, tab } };
+    const page = kind.subscribe(address, { intervalMs: 1_000, listener() {} });
+    close = () => page.dispose();
+    page.choose?.(view.choices);
+    page.set({ paused: false });
+    if (!tab) page.search?.(buildQuery(EVERYTHING, true), true);
+    const shown = () => selectTab(kind, address, page.state.snapshot, tab);
+    const frame = () => shown().frame(view.reader, address, page.state.snapshot, view.choices);
+    const facts = async () =>
+      frame()
+        .heading?.facts.map((fact) => fact.text.replace("{0}", `${fact.value}`))
+        .join(" | ") ?? "";
+    const table = async () => page.state.snapshot && shown().table(page.state.snapshot, view);
+    return {
+      page,
+      frame,
+      edits,
+      find: (change: Partial<SearchChoices>) => page.search?.(buildQuery({ ...EVERYTHING, ...change }, true), false),
+      /** Waits until the bars add up to a number of records. */
+      async charts(total: number, status = "read") {
+        const found = await eventually(
+          `${total} records in the chart`,
+          async () => (await table())?.search,
+          (one) =>
+            one?.histogram?.status === status &&
+            sum(one.times?.counts) === total &&
+            one.places[0]?.state !== "searching",
+        );
+        return found?.times ?? assert.fail();
+      },
+      act: (action: string, row = "") => shown().act(action, row, address, page.state.snapshot, view.reader),
+      says: (pattern: RegExp) => eventually(`${pattern}`, facts, (line) => pattern.test(line)),
+      async rows(...columns: string[]) {
+        const loaded = await eventually("the rows", table, (one) => Boolean(one?.rows.length));
+        return loaded?.rows.map(({ cells }) => columns.map((id) => cellText(cells[id])));
+      },
+    };
+  }
+
+  // Another test may have used transactions, after which every count of this cluster is a bound.
+  it("reads its facts after the first rows, and follows a writer", async () => {
+    const topic = await createTopic("facts", 2, { "retention.ms": "7200000" });
+    await write(topic, 7);
+    const { rows, says } = await open(topic);
+    await rows();
+    assert.doesNotMatch(listSent(), /DescribeLogDirs|ListGroups/);
+    await clock.pass(FACTS_DELAY_MS);
+    await says(/^(≤ )?7 records \| \d+ B \| Kept for 2 h \| JSON$/);
+    await write(topic, 50, 1);
+    await clock.pass(POLL_MS);
+    await says(/^(≤ )?57 records \| (≤ )?10 a second \|/);
+  });
+
+  it("does not poll while it is hidden or disconnected", async () => {
+    const { page, rows, says } = await open(await createTopic("quiet"), "partitions");
+    await Promise.all([rows(), says(/^0 records/)]);
+    assert.notDeepEqual(clock.pending, []);
+    page.set({ paused: true, isHidden: true });
+    assert.deepEqual(clock.pending, []);
+    await observer.disconnect(getConnection());
+    page.set({ paused: false });
+    await clock.pass(10 * POLL_MS);
+    assert.equal(observer.state(getConnection()).state, "closed");
+  });
+
+  it("reads once in production, without the groups, and says when", async () => {
+    const topic = await createTopic("compacted", 1, { "cleanup.policy": "compact" });
+    await write(topic, 3);
+    const { rows, says } = await open(topic, undefined, false);
+    await rows();
+    await clock.pass(FACTS_DELAY_MS);
+    await says(/^≤ 3 records \| \d+ B \| Compacted \| JSON \| As of /);
+    assert.deepEqual([clock.pending, listSent().match(/DescribeLogDirs|ListGroups/g)], [[], ["DescribeLogDirs"]]);
+  });
+
+  /** Writes 600 records, one a second, to two partitions in turn. */
+  async function writeMinutes(topic: string) {
+    const begin = Date.now() - 3_600_000;
+    const records = Array.from({ length: 600 }, (_, id) => ({
+      key: `k${id}`,
+      value: "",
+      partition: id % 2,
+      timestamp: `${begin + id * 1_000}`,
+    }));
+    await tools.produce(topic, records);
+    return records;
+  }
+
+  it("charts all records, lists those of a bar, and follows the partitions and a writer", async () => {
+    const topic = await createTopic("chart", 2);
+    const records = await writeMinutes(topic);
+    const { rows, charts, find } = await open(topic);
+    await rows();
+    await clock.pass(FACTS_DELAY_MS);
+    const { from, step, counts } = await charts(600);
+    const edge = (bar: number) => ({ kind: "time", at: new Date(from + bar * step).toISOString() }) as const;
+    find({ from: edge(3), to: edge(4), order: "oldest" });
+    assert.ok((await charts(counts[3] ?? 0)).step < step);
+    const inBar = records.filter(({ timestamp }) => Math.floor((Number(timestamp) - from) / step) === 3);
+    assert.deepEqual(
+      await rows("key"),
+      inBar.map(({ key }) => [key]),
+    );
+
+    find({ partitions: "1", text: "k599" });
+    const { title, matches } = await charts(300);
+    assert.match(title ?? "", /^All records/);
+    assert.deepEqual([sum(matches), matches?.at(-1)], [1, 1]);
+    await write(topic, 5, 1);
+    await eventually(async () => assert.equal(clock.pending.length, 2));
+    await clock.pass(POLL_MS);
+    await charts(305);
+  });
+
+  it("charts only the listed rows in production, until it is asked for all", async () => {
+    const topic = await createTopic("asked", 2);
+    await writeMinutes(topic);
+    const { page, rows, says, charts } = await open(topic, undefined, false);
+    await rows();
+    await clock.pass(FACTS_DELAY_MS);
+    await says(/600 records/);
+    await charts(200, "unasked");
+    // The search and the facts each ask for the two ends of the log.
+    assert.equal(listSent().match(/ListOffsets/g)?.length, 4);
+    page.more?.(WHOLE_HISTOGRAM);
+    await charts(600);
+    assert.deepEqual(clock.pending, []);
+  });
+
+  it("lists the consumers with their lag in this topic, and resets only its offsets", async () => {
+    const [topic, other] = [await createTopic("read"), await createTopic("other")];
+    for (const name of [topic, other]) {
+      await write(name, 9);
+      await tools.commit("page-both", name, [4]);
+    }
+    await tools.commit("page-elsewhere", other, [1]);
+    const { rows, frame, act, edits } = await open(topic, "consumers", false);
+    assert.deepEqual(await rows("group", "lag"), [["page-both", "5"]]);
+    assert.equal(frame().tabs?.all[1]?.count, "1");
+    await act("resetOffsets", "page-both");
+    assert.deepEqual(edits, [["resetOffsets", "groups/page-both", { topic }]]);
+  });
+
+  it("lists the partitions, and aims each edit at its row or at the topic", async () => {
+    const topic = await createTopic("parts", 2);
+    await write(topic, 4, 1);
+    const { rows, frame, act, edits } = await open(topic, "partitions");
+    assert.deepEqual(await rows("partition", "start", "end"), [
+      ["0", "0", "0"],
+      ["1", "0", "4"],
+    ]);
+    assert.deepEqual(
+      frame().tabs?.all.map(({ label }) => label),
+      ["Records", "Consumers", "Partitions", "Configuration"],
+    );
+    for (const row of ["1", "7"]) await act("deleteRecords", row);
+    await act("addPartitions");
+    assert.deepEqual(edits, [
+      ["deleteRecords", `topics/${topic}/1`, {}],
+      ["addPartitions", `topics/${topic}`, {}],
+    ]);
+  });
+
+  it("lists the topic's own settings first, and drops its facts when it is deleted", async () => {
+    const { page, rows, says } = await open(await createTopic("set", 1, { "segment.ms": "3600000" }), "configuration");
+    const [first] = (await rows("setting", "value", "source", "description")) ?? [];
+    assert.match(`${first}`, /^segment.ms,1 h \(3600000\),This topic,This configuration controls/);
+    await tools.cleanUp();
+    await eventually("the failure", async () => {
+      await clock.pass(POLL_MS);
+      return page.state.failure?.code === "notFound" && page.state.snapshot?.page?.summary.failure !== undefined;
+    });
+    await says(/^There is no topic page-set\.$/);
+  });
+});
