@@ -165,10 +165,24 @@ describe("edits of Kafka in the workbench", () => {
     await workbench.quickInput.cancel();
   });
 
+  it("lists the topics that match a part of a name first, and the typed text last", async () => {
+    const { quickInput } = workbench;
+    await workbench.runCommand("Kafka: Add Partitions…");
+    await quickInput.asks("Add Partitions: shop › kafka");
+    await quickInput.type("edits.ui-pa");
+    await eventually(async () => assert.deepEqual(await quickInput.choices(), [HOME, DEAD, "edits.ui-pa"]));
+    await quickInput.says("Nothing with this name was found.");
+    await workbench.picture("kafka-edits-part-of-name");
+    await quickInput.accept();
+    await quickInput.asks("Add Partitions: Total Partitions");
+    await quickInput.cancel();
+  });
+
   it("asks for the group in the palette, shows the plan until it is read, and resets", async () => {
     await workbench.runCommand("Kafka: Reset Offsets…");
     await workbench.quickInput.asks("Reset Offsets: shop › kafka");
-    await workbench.quickInput.answer(GROUP);
+    // Enter comes before the suggestions.
+    await workbench.quickInput.answer(GROUP.slice(0, -2));
     await workbench.quickInput.pick("All partitions with committed offsets");
     await workbench.quickInput.pick("Earliest");
     const question = `Reset the offset of ${GROUP} in 1 partition?`;

@@ -2,9 +2,11 @@ import { commands as editorCommands, l10n, type QuickPickItem, window } from "vs
 import { type Address, child, connectionAddress, formatAddress, parseAddress, root } from "../../core/address";
 import type { GoTo } from "../../core/contract/system";
 import type { Text } from "../../core/text";
+import { type NameChoice, orderChoices } from "../../observer/names/name-choices";
 import type { Observer } from "../../observer/observer";
 import { findSystem } from "../../systems/index";
 import { escapeMarkup } from "../escape-markup";
+import { keepOrder } from "../keep-order";
 import { localize } from "../localize";
 import { inform } from "../notifications";
 import type { Services } from "../services";
@@ -100,11 +102,20 @@ export async function show(view: ClusterView, address: Address): Promise<Row> {
 const PAUSE = 150;
 
 interface PlaceItem extends QuickPickItem {
-  readonly address?: Address;
+  readonly choice: NameChoice;
+}
+
+const toAddress = (choice?: NameChoice): Address | undefined =>
+  choice?.state === "invalid" || choice?.state === "missing" ? undefined : choice?.address;
+
+function markChoice(choice: NameChoice): string | undefined {
+  if (choice.state === "invalid") return escapeMarkup(localize(choice.problem));
+  if (choice.state === "missing") return l10n.t("Nothing with this name was found.");
+  return choice.state === "new" ? l10n.t("It will be created.") : undefined;
 }
 
 /**
- * Asks for a name below a connection and suggests existing ones. If nothing has that name, the box stays open with what was
+ * Asks for a name below a connection and suggests existing ones. If nothing matches, the box stays open with what was
  * typed. Resolves with the address of something that exists or `mayBeNew`, or with undefined when the user cancels.
  */
 export function askAddress(
@@ -114,22 +125,36 @@ export function askAddress(
   title: string,
   value = "",
 ): Promise<Address | undefined> {
-  const box = window.createQuickPick<PlaceItem>();
+  const box = keepOrder(window.createQuickPick<PlaceItem>());
   let asking = new AbortController();
   let timer: NodeJS.Timeout | undefined;
-  /** the items for the current text: Enter may be pressed before the list has been updated */
-  let suggested: readonly PlaceItem[] = [];
+  /** Whether the list has the suggestions for the current text. */
+  let isComplete = false;
 
-  const typedItem = (problem?: string): PlaceItem | undefined => {
-    if (!box.value) return undefined;
-    const parsed = way.parse(box.value, top, observer.connection(top)?.values);
-    const item = { label: escapeMarkup(box.value), alwaysShow: true };
-    if (!("path" in parsed)) return { ...item, description: escapeMarkup(localize(parsed)) };
-    return problem ? { ...item, description: problem } : { ...item, address: parsed };
+  const parseTyped = (): NameChoice | undefined => {
+    const label = box.value;
+    if (!label) return undefined;
+    const parsed = way.parse(label, top, observer.connection(top)?.values);
+    return "path" in parsed
+      ? { label, state: "unknown", address: parsed }
+      : { label, state: "invalid", problem: parsed };
   };
-  const showItems = (problem?: string): void => {
-    const typed = typedItem(problem);
-    box.items = typed ? [typed, ...suggested] : suggested;
+  const lookUp = async (choice: NameChoice | undefined, signal: AbortSignal): Promise<NameChoice | undefined> => {
+    if (!choice || choice.state === "invalid") return choice;
+    const exists = choice.address.path.length === 0 || (await observer.find(choice.address, signal));
+    return { ...choice, state: exists ? "exists" : way.mayBeNew ? "new" : "missing" };
+  };
+  // Suggestions are optional: a failing server is reported when the user accepts a name.
+  const suggest = (signal: AbortSignal) => observer.suggest(top, way.id, box.value, signal).catch(() => []);
+  const showChoices = (choices: readonly NameChoice[]): void => {
+    isComplete = true;
+    box.busy = false;
+    box.items = choices.map((choice) => ({
+      label: escapeMarkup(choice.label),
+      description: markChoice(choice),
+      alwaysShow: true,
+      choice,
+    }));
   };
   /** Ends the request that is running, for a new one. */
   const restart = (): AbortSignal => {
@@ -138,51 +163,51 @@ export function askAddress(
     asking = new AbortController();
     return asking.signal;
   };
-  const suggest = async (signal: AbortSignal, problem?: string): Promise<void> => {
-    box.busy = true;
-    try {
-      const found = await observer.suggest(top, way.id, box.value, signal);
-      if (signal.aborted) return;
-      const others = found.filter(({ label }) => label !== box.value);
-      suggested = others.map(({ label, address }) => ({ label: escapeMarkup(label), address, alwaysShow: true }));
-      showItems(problem);
-    } catch {
-      // Suggestions are optional: a failing server is reported when the user accepts a name.
-    } finally {
-      if (!signal.aborted) box.busy = false;
-    }
-  };
   const changed = (): void => {
     const signal = restart();
-    suggested = [];
-    showItems();
-    timer = setTimeout(() => void suggest(signal), PAUSE);
+    const typed = parseTyped();
+    showChoices(orderChoices(typed, []));
+    isComplete = false;
+    box.busy = true;
+    timer = setTimeout(async () => {
+      const [known, suggestions] = await Promise.all([lookUp(typed, signal).catch(() => typed), suggest(signal)]);
+      if (!signal.aborted) showChoices(orderChoices(known, suggestions));
+    }, PAUSE);
   };
+  /** Finds what Enter means while the list is not complete. A whole name does not wait for the suggestions. */
+  const findFirst = async (signal: AbortSignal): Promise<NameChoice | undefined> => {
+    const typed = await verify(parseTyped(), signal);
+    if (toAddress(typed)) return typed;
+    const choices = orderChoices(typed, await suggest(signal));
+    if (signal.aborted) return undefined;
+    showChoices(choices);
+    return choices[0] === typed ? typed : verify(choices[0], signal);
+  };
+  /** Asks the server again, since suggestions may come from a cache, and a missing name may exist by now. */
+  const verify = async (choice: NameChoice | undefined, signal: AbortSignal) =>
+    way.mayBeNew ? choice : lookUp(choice, signal);
 
   return new Promise((resolve, reject) => {
     const accept = async (): Promise<void> => {
-      const address = suggested.find((item) => item === box.activeItems[0])?.address ?? typedItem()?.address;
-      if (!address) return;
+      // Enter may arrive with the active item of an earlier list.
+      const active = isComplete ? box.items.find((item) => item === box.activeItems[0])?.choice : undefined;
+      if (!active && !box.value) return;
       const signal = restart();
       box.busy = true;
       try {
-        const exists = way.mayBeNew || address.path.length === 0 || (await observer.find(address, signal));
+        const chosen = await (active ? verify(active, signal) : findFirst(signal));
         if (signal.aborted) return;
-        if (exists) {
-          resolve(address);
+        if (toAddress(chosen)) {
+          resolve(toAddress(chosen));
           return box.hide();
         }
-        // The typed text stays the first item, so another Enter cannot choose a different name by accident.
-        const problem = l10n.t("Nothing with this name was found.");
-        suggested = [];
-        showItems(problem);
-        await suggest(signal, problem);
+        showChoices(box.items.map(({ choice }) => (choice.label === chosen?.label ? chosen : choice)));
+        // The refused name stays active, so that another Enter cannot choose a different one by accident.
+        box.activeItems = box.items.filter(({ choice }) => choice === chosen);
       } catch (error) {
         if (signal.aborted) return;
         reject(error);
         box.hide();
-      } finally {
-        box.busy = false;
       }
     };
     box.title = title;

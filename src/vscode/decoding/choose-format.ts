@@ -3,6 +3,7 @@ import { COMPRESSION_NAMES, FORMAT_NAMES, formatTitle, isCompression } from "../
 import { parseChain } from "../../decoders/rule";
 import { type ProtoMessage, parseProto } from "../../decoders/schemas/proto-text";
 import { escapeMarkup } from "../escape-markup";
+import { keepOrder } from "../keep-order";
 import { localize } from "../localize";
 import type { WorkspaceSchemas } from "./workspace-schemas";
 
@@ -25,7 +26,9 @@ export async function chooseFormat(schemas: WorkspaceSchemas): Promise<string | 
   let items = formats;
   const list = () => {
     const typed = picker.value;
-    picker.items = isChain(typed) ? [{ label: typed, format: typed.trim(), alwaysShow: true }, ...items] : items;
+    const own = { label: typed, description: l10n.t("as typed"), format: typed.trim(), alwaysShow: true };
+    const isOwn = isChain(typed) && !items.some(({ format }) => format === own.format);
+    keepOrder(picker, isOwn).items = isOwn ? [...items, own] : items;
   };
   list();
   picker.busy = true;

@@ -3,6 +3,7 @@ import { patternsFor } from "../../connections/decode-rules";
 import type { Profile } from "../../connections/profile";
 import { isRecord } from "../../core/collections/is-record";
 import { escapeMarkup } from "../escape-markup";
+import { keepOrder } from "../keep-order";
 import { confirmDone } from "../notifications";
 import { readRawProfile, saveProfile } from "../profiles/profile-settings";
 import { SECTION } from "../settings";
@@ -13,14 +14,17 @@ import { SECTION } from "../settings";
  */
 export async function rememberFormat(profile: Profile | undefined, name: string, format: string): Promise<boolean> {
   const patterns = patternsFor(name);
-  const picker = window.createQuickPick();
+  const picker = keepOrder(window.createQuickPick());
   picker.title = l10n.t("Remember {0} for…", escapeMarkup(format));
   picker.placeholder = l10n.t("Choose names, or type a pattern with * and ?");
   picker.ignoreFocusOut = true;
   const items = patterns.map((pattern) => ({ label: escapeMarkup(pattern), pattern }));
   picker.items = items;
   picker.onDidChangeValue((typed) => {
-    picker.items = typed && !patterns.includes(typed) ? [...items, { label: typed, alwaysShow: true }] : items;
+    const own = { label: typed, description: l10n.t("as typed"), alwaysShow: true };
+    // A text with a wildcard is a pattern of the user's own, and not a part of a listed one.
+    const withOwn = /[*?]/.test(typed) ? [own, ...items] : [...items, own];
+    picker.items = typed && !patterns.includes(typed) ? withOwn : items;
   });
   picker.show();
   const chosen = await new Promise<string | undefined>((resolve) => {
