@@ -85,7 +85,7 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
   const openAddress = async (address: Address) => {
     const view = viewAt(views, address, observer);
     const row = view && (await show(view, address));
-    if (row?.type === "node" && row.node.opensSearch) (await features.load()).search.open(address);
+    if (row?.type === "node" && row.node.opens === "search") (await features.load()).search.open(address);
   };
   const dropped = (edit: Edit, row: Row, answers: Answers) => editor.run(edit, [addressOfRow(row)], answers);
   const views = systems.map((system) => {

@@ -123,7 +123,7 @@ export class NameRecorder {
     this.forgetAt(batch.filter(({ kind }) => kind === "deleted").map(({ address }) => address));
   }
 
-  private addNode({ address, kind, detail, displayDetail, readable, expandable, tone }: Node): void {
+  private addNode({ address, kind, detail, apiDetail = detail, readable, expandable, tone }: Node): void {
     const name = this.codeNames.kinds.includes(kind) ? this.codeNames.read(address) : undefined;
     if (!name) return;
     // These are the rows of a key that is gone, and of a prefix for which a scan has found nothing yet.
@@ -131,7 +131,7 @@ export class NameRecorder {
     // The row of a key leaves its type to the icon, which a hover lacks.
     const isKey = this.codeNames.levels === "keys" && !expandable;
     if (isAbsent) this.names.delete(toId(address));
-    else this.add({ ...name, seenAt: Date.now(), detail: isKey ? detail : (displayDetail ?? detail) });
+    else this.add({ ...name, seenAt: Date.now(), detail: isKey ? apiDetail : detail });
   }
 
   private addItem(address: Address, state: ItemState | undefined, seenAt: number, isAdded: boolean): void {

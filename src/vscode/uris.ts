@@ -88,17 +88,12 @@ export interface FormChoice {
 
 /** Opens what a click on a readable row opens. */
 export async function openRow(
-  {
-    address,
-    opensEntries,
-    opensQueues,
-    collectionType,
-  }: Pick<Node, "address" | "opensQueues" | "opensEntries" | "collectionType">,
+  { address, opens, collectionType }: Pick<Node, "address" | "opens" | "collectionType">,
   options?: TextDocumentShowOptions,
 ): Promise<void> {
   const preview = options?.preview === false ? undefined : PREVIEW;
-  if (opensQueues) await commands.executeCommand(SHOW_QUEUES, toUri(address), preview);
-  else if (opensEntries)
+  if (opens === "queues") await commands.executeCommand(SHOW_QUEUES, toUri(address), preview);
+  else if (opens === "entries")
     await commands.executeCommand(SHOW_ENTRIES, toUri(address), preview, {
       clicked: collectionType,
     } satisfies FormChoice);

@@ -30,9 +30,7 @@ export class FollowedLevels {
   rows(level: number): string[] {
     return (this.pages[level]?.nodes ?? [])
       .filter(({ kind }) => /\.(key|namespace|database)$/.test(kind))
-      .map(({ label, expandable, detail, displayDetail }) =>
-        expandable ? `${label} ${say((displayDetail ?? detail)?.at(-1))}` : label,
-      );
+      .map(({ label, expandable, detail }) => (expandable ? `${label} ${say(detail?.at(-1))}` : label));
   }
 
   /** Follows until the levels have these rows, and none of them is outdated. */

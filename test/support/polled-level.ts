@@ -16,9 +16,7 @@ export async function expandLevel(session: Session, parent: Address, filter?: st
         ({ nodes } = await session.children(parent, { limit, filter, isPoll: true, withParent: true }, NEVER));
         revision = signal === "list" ? undefined : signal.revision;
       }
-      return nodes.map(({ label, detail = [], displayDetail = detail }) =>
-        [label, ...displayDetail.slice(0, 1).map(say)].join(" "),
-      );
+      return nodes.map(({ label, detail = [] }) => [label, ...detail.slice(0, 1).map(say)].join(" "));
     },
   };
 }

@@ -382,8 +382,8 @@ export interface Node {
   readonly name?: string;
   /** what a developer scans for, in order of importance */
   readonly detail?: readonly Text[];
-  /** replaces `detail` in the tree, where the API keeps an older wording */
-  readonly displayDetail?: readonly Text[];
+  /** The released wording of `detail`, where that differs. Programs get this one. */
+  readonly apiDetail?: readonly Text[];
   /** a codicon's name, or `<system>:<name>` for a picture in media/ */
   readonly icon: string;
   /** the theme color of the icon, such as `charts.blue`, unless the row has a tone */
@@ -414,21 +414,27 @@ export interface Node {
   readonly isTrashed?: boolean;
   /** features that this row offers although others of its kind do not; see `Offer.onMarkedRows` */
   readonly offers?: readonly FeatureId[];
-  /** true: a click opens the table of its entries instead of its document */
-  readonly opensEntries?: boolean;
-  /** The type of such a collection. The user may prefer the document for some types. */
+  /** The page that a click opens. Without one, a click expands the row or opens its document. */
+  readonly opens?: NodePage;
+  /** The type of the collection whose entries it opens. The user may prefer the document for some types. */
   readonly collectionType?: CollectionType;
-  /** true: a click opens the Search panel with its content, and only its twistie expands it */
-  readonly opensSearch?: boolean;
-  /** true: a click opens the connection's `LIST_TAB`, and only its twistie expands it */
-  readonly opensListTable?: boolean;
-  /** True: a click opens what `Session.queues` reads at its address. */
-  readonly opensQueues?: boolean;
-  /** True: a click opens the tab of the server's page that its path names, instead of its document. */
-  readonly opensServerTab?: boolean;
   /** for screen readers, where label and detail do not say what the row is: "directory", "hash" */
   readonly role?: Text;
 }
+
+/**
+ * The pages that rows open.
+ * - "entries": the table of a collection's entries.
+ * - "search": the Search panel with the row's content.
+ * - "listTable": the connection's `LIST_TAB`.
+ * - "queues": what `Session.readQueue` or `Session.pages` reads at the row's address.
+ * - "serverTab": the tab of the server's page that the row's path names.
+ */
+export type NodePage = "entries" | "search" | "listTable" | "queues" | "serverTab";
+
+/** The detail of a row in the API, the command line and MCP. */
+export const getApiDetail = (node: Pick<Node, "detail" | "apiDetail"> | undefined): readonly Text[] | undefined =>
+  node?.apiDetail ?? node?.detail;
 
 /** The `kind` of a connection's own row, for features that show their state there. */
 export const CONNECTION_KIND = "connection";

@@ -161,4 +161,4 @@ export class Follower {
 
 /** A server may count an expiry much later. Only a listing tells whether the item is gone or was renewed. */
 const hasExpiredRow = ({ nodes }: ShownLevel, now: number): boolean =>
-  nodes.some(({ displayDetail }) => displayDetail?.some((part) => isExpiry(part) && part.value <= now));
+  nodes.some(({ detail }) => detail?.some((part) => isExpiry(part) && part.value <= now));

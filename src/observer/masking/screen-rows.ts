@@ -37,8 +37,9 @@ export async function listScreened(
 }
 
 /** A preview is cut and formatted for people, so it can no longer be masked. */
-function screenNode(screen: Screen, node: Node): Node {
-  const { address, kind, detail } = node;
+function screenNode(screen: Screen, { apiDetail, ...node }: Node): Node {
+  const { address, kind } = node;
+  const detail = apiDetail ?? node.detail;
   if (screen.isPlain(address, kind)) return { ...node, detail: detail?.map(withoutQuotes) };
   return {
     ...node,

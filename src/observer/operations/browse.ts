@@ -21,15 +21,17 @@ export async function list<Link>(
     : observer.children(address, request, signal));
   const hint = request.filter && explainFilter(observer, address, request.filter, page.nodes);
   return {
-    nodes: page.nodes.map(({ address: child, label, kind, detail, expandable, size, modified }) => ({
-      uri: frontEnd.toLink(child),
-      label,
-      kind,
-      detail: detail?.length ? detail.map(render).join(" · ") : undefined,
-      expandable,
-      ...(size !== undefined && { size }),
-      ...(modified !== undefined && { modified }),
-    })),
+    nodes: page.nodes.map(
+      ({ address: child, label, kind, detail, apiDetail = detail, expandable, size, modified }) => ({
+        uri: frontEnd.toLink(child),
+        label,
+        kind,
+        detail: apiDetail?.length ? apiDetail.map(render).join(" · ") : undefined,
+        expandable,
+        ...(size !== undefined && { size }),
+        ...(modified !== undefined && { modified }),
+      }),
+    ),
     cursor: page.next,
     ...(hint && { hint: render(hint) }),
     ...apiCoverage(page.coverage, render),

@@ -44,7 +44,7 @@ export class DocumentHeaders implements Disposable {
     const source = sourceUri(uri);
     if (source && this.documents.isDeleted(source)) return l10n.t("No longer on the server. This is its last content.");
     const node = source && this.findValueNode(source);
-    return localizeAll((source && this.documents.part(source)?.facts) ?? node?.displayDetail ?? node?.detail);
+    return localizeAll((source && this.documents.part(source)?.facts) ?? node?.detail);
   }
 
   /** The link that reads a document again after the server has changed it. */

@@ -61,8 +61,9 @@ function toFavorite(row: Row): StoredFavorite {
     const { system } = connectionOf(row);
     return { address, label: findSystem(system)?.title ?? system, icon: "server" };
   }
-  const { name, title, label, icon, readable, expandable, opensEntries } = row.node;
+  const { name, title, label, icon, readable, expandable, opens } = row.node;
   const isDocument = readable && !expandable;
+  const opensEntries = opens === "entries" || undefined;
   return { address, label: name ?? (title ? localize(title) : label), icon, isDocument, opensEntries };
 }
 
@@ -83,6 +84,6 @@ async function open({ services, features, reveal }: FavoriteHost, favorite: Stor
     // The key may have another type by now, and earlier releases stored small collections as documents.
     const mayBeCollection = findSystem(services.observer.connection(address)?.system ?? "")?.offers?.entries;
     const node = mayBeCollection && (await services.observer.find(address, new AbortController().signal));
-    await openRow(node ?? { address, opensEntries: favorite.opensEntries });
+    await openRow(node ?? { address, opens: favorite.opensEntries ? "entries" : undefined });
   } else await reveal(address);
 }

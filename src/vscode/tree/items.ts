@@ -1,9 +1,18 @@
-import { l10n, MarkdownString, ThemeColor, ThemeIcon, TreeItem, TreeItemCollapsibleState, version } from "vscode";
+import {
+  type Command,
+  l10n,
+  MarkdownString,
+  ThemeColor,
+  ThemeIcon,
+  TreeItem,
+  TreeItemCollapsibleState,
+  version,
+} from "vscode";
 import type { Color } from "../../connections/profile-fields";
 import type { ConnectionState } from "../../connections/session-pool";
 import { findMapping } from "../../core/address-mapping";
 import { shown } from "../../core/bytes";
-import type { Fact, Node, Tone } from "../../core/contract/system";
+import type { Fact, Node, NodePage, Tone } from "../../core/contract/system";
 import { type Failure, type FailureCode, formatReason, isFailure } from "../../core/failure";
 import { count, duration, text } from "../../core/text";
 import { listTable } from "../../features/features";
@@ -139,19 +148,7 @@ function nodeItem(node: Node, mark: string, extra: Extra = {}): TreeItem {
   const color = tone ? TONES[tone] : node.iconColor;
   item.iconPath = new ThemeIcon(extra.icon ?? node.icon, color ? new ThemeColor(color) : undefined);
   item.contextValue = [buildContextValue(node) + mark, extra.marks ?? ""].join(" ").trimEnd();
-  // A click expands an expandable row, unless it has a command. Its document is opened by its inline action or menu.
-  const panel = findPanelCommand(node);
-  if (panel || (node.readable && !node.expandable)) {
-    // Only for `vscode.open` does VS Code distinguish click, Space, Enter and double click; options would override that.
-    const command = panel ?? (node.opensEntries ? SHOW_ENTRIES : "vscode.open");
-    // The focus stays in the tree, so that keys such as Ctrl+C still apply to the clicked row.
-    const options = panel
-      ? [PRESERVE_FOCUS, PREVIEW]
-      : node.opensEntries
-        ? [PRESERVE_FOCUS, PREVIEW, { clicked: node.collectionType } satisfies FormChoice]
-        : [];
-    item.command = { command, title: l10n.t("Open"), arguments: [toUri(node.address), ...options] };
-  }
+  item.command = buildClick(node);
   const role = node.role ? localize(node.role) : "";
   item.accessibilityInformation = { label: [role, label, item.description].filter(Boolean).join(", ") };
   return item;
@@ -373,9 +370,21 @@ export function failureTooltip(failure: Failure): MarkdownString {
   return markdown;
 }
 
-function findPanelCommand({ opensSearch, opensListTable, opensQueues, opensServerTab }: Node): string | undefined {
-  if (opensSearch) return SHOW_SEARCH;
-  if (opensQueues) return SHOW_QUEUES;
-  if (opensServerTab) return SHOW_SERVER;
-  return opensListTable ? `${SECTION}.${listTable.show}` : undefined;
+const PAGE_COMMANDS: Record<NodePage, string> = {
+  entries: SHOW_ENTRIES,
+  search: SHOW_SEARCH,
+  listTable: `${SECTION}.${listTable.show}`,
+  queues: SHOW_QUEUES,
+  serverTab: SHOW_SERVER,
+};
+
+/** A click expands an expandable row, unless it has a command. Its document is opened by its inline action or menu. */
+function buildClick({ address, opens, readable, expandable, collectionType }: Node): Command | undefined {
+  const title = l10n.t("Open");
+  // Only for `vscode.open` does VS Code distinguish click, Space, Enter and double click; options would override that.
+  if (!opens)
+    return readable && !expandable ? { command: "vscode.open", title, arguments: [toUri(address)] } : undefined;
+  const form: FormChoice[] = collectionType ? [{ clicked: collectionType }] : [];
+  // The focus stays in the tree, so that keys such as Ctrl+C still apply to the clicked row.
+  return { command: PAGE_COMMANDS[opens], title, arguments: [toUri(address), PRESERVE_FOCUS, PREVIEW, ...form] };
 }

@@ -5,7 +5,7 @@ import { isExpiry, type Text } from "../../core/text";
 /** An expiry is computed from a TTL, so it moves with the time that the response took. */
 const EXPIRY_TOLERANCE_MS = 2_000;
 
-export const getShownDetail = ({ displayDetail, detail }: Node): readonly Text[] => displayDetail ?? detail ?? [];
+export const getShownDetail = ({ detail }: Node): readonly Text[] => detail ?? [];
 
 /** Below this, the size of a key is mostly the server's overhead, and about the same on all its siblings. */
 const MIN_DRAWN_KEY_BYTES = 1024;
@@ -20,7 +20,7 @@ export const getDrawnDetail = (node: Node): readonly Text[] =>
 export function isSameNode(one: Node, other: Node): boolean {
   if (one === other) return true;
   const [mine, theirs] = [getShownDetail(one), getShownDetail(other)];
-  const ignored = { address: undefined, detail: undefined, displayDetail: undefined };
+  const ignored = { address: undefined, detail: undefined, apiDetail: undefined };
   return (
     mine.length === theirs.length &&
     mine.every((part, index) => isSamePart(part, theirs[index])) &&

@@ -292,7 +292,7 @@ describe("locks in a window that was opened after the trouble began", () => {
     assert.deepEqual(suggested, [{ label: "checkout:stats", address }]);
     const page = await observers[0]?.children(TOP, { limit: 10 }, NEVER);
     assert.deepEqual(
-      page?.nodes.filter(({ displayDetail }) => displayDetail?.map(say).includes("default")).map(({ label }) => label),
+      page?.nodes.filter(({ detail }) => detail?.map(say).includes("default")).map(({ label }) => label),
       ["db2"],
     );
   });

@@ -18,7 +18,7 @@ import { type OwnNeighbour, startOwn } from "../../../dev/servers/neighbours/nei
 import { python } from "../../../dev/servers/python";
 import { type Address, child, formatAddress, root } from "../../../src/core/address";
 import { SentLog } from "../../../src/core/contract/sent";
-import type { Node, Session } from "../../../src/core/contract/system";
+import { getApiDetail, type Node, type Session } from "../../../src/core/contract/system";
 import { english, renderAll } from "../../../src/core/text";
 import { LockMonitor, type LockMonitorParts } from "../../../src/features/locks/monitor";
 import { compileFilter } from "../../../src/features/search/filter";
@@ -223,7 +223,9 @@ describe("a real Cassandra", () => {
     );
     assert.ok(rows.some(({ label, name }) => label === "\\n" && name === "\n"));
     const labels = async (...path: string[]) =>
-      (await below(child(ZOO, ...path))).map(({ label, detail }) => `${label} | ${renderAll(detail, english()) ?? ""}`);
+      (await below(child(ZOO, ...path))).map(
+        ({ label, detail, apiDetail = detail }) => `${label} | ${renderAll(apiDetail, english()) ?? ""}`,
+      );
     assert.deepEqual((await labels("bytes")).sort(), ["0x61 | ", "0xff00fe | "]);
     assert.deepEqual((await labels("sorted")).sort(), [" · -5 | ", "only, static · 1 | shared: s"]);
     assert.deepEqual((await labels("sorted", ",-5")).slice(0, 2), [
@@ -366,7 +368,10 @@ describe("a real Cassandra", () => {
   it("shows the node with its share of the tokens", async () => {
     const [node] = await below(child(ROOT, "token-ring"));
     assert.equal(node?.label, `127.0.0.1:${server.port}`);
-    assert.match(renderAll(node?.detail, english()) ?? "", /^datacenter1 \/ rack1 · [\d.]+ KB · 100\.0% of tokens$/);
+    assert.match(
+      renderAll(getApiDetail(node), english()) ?? "",
+      /^datacenter1 \/ rack1 · [\d.]+ KB · 100\.0% of tokens$/,
+    );
     assert.equal(facts(await session.check(NEVER)).Server, "Cassandra 5.0.6");
   });
 

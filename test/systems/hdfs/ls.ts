@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Node } from "../../../src/core/contract/system";
+import { getApiDetail, type Node } from "../../../src/core/contract/system";
 import type { Text } from "../../../src/core/text";
 import { say } from "../../support/session";
 import { detail } from "./opened";
@@ -16,7 +16,7 @@ export interface Row {
 
 /** What a row of ours says, in the words of the tool. */
 export function row(node: Node): Row {
-  const parts = [...(node.detail ?? [])];
+  const parts = [...(getApiDetail(node) ?? [])];
   const length = node.readable ? figure(parts.shift(), "size") : 0n;
   const time = figure(parts.shift(), "age");
   const [owner = "", permission = "", replication] = parts.map(say);

@@ -138,7 +138,7 @@ describe("a new cluster", () => {
       partitions.nodes[0],
       records.parent,
     ];
-    return new Set([inTable, ...nodes.map((node) => say(node?.displayDetail?.[0]).replace(" records", ""))]);
+    return new Set([inTable, ...nodes.map((node) => say(node?.detail?.[0]).replace(" records", ""))]);
   }
 
   it("counts exactly unless a topic is compacted, or was seen to be", async () => {

@@ -79,7 +79,7 @@ describe("transactions of a real cluster", () => {
   it("gives the number of records as an upper bound, whichever listing gives the row", async () => {
     const records = async (limit: number, ...path: string[]) => {
       const { parent } = await session.children(at("topics", TOPIC, ...path), { limit, withParent: true }, NEVER);
-      return say(parent?.displayDetail?.[0]);
+      return say(parent?.detail?.[0]);
     };
     assert.deepEqual(
       [await records(100), await records(2, "0"), await records(100, "0")],

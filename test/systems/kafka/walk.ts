@@ -13,7 +13,7 @@ export async function lookAtAll(session: Session, parent: Address = at()): Promi
       seen++;
       await session.find(node.address, NEVER);
       await session.describe(node.address, NEVER);
-      if (node.opensListTable) await session.pages?.readTab(at(), LIST_TAB, NEVER);
+      if (node.opens === "listTable") await session.pages?.readTab(at(), LIST_TAB, NEVER);
       if (node.readable) await session.read(node.address, { offset: 0, length: 1_000 }, NEVER);
       if (node.expandable) seen += await lookAtAll(session, node.address);
     }

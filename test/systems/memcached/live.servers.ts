@@ -31,7 +31,7 @@ describe("a tree that follows Memcached", () => {
         assert.match(await tell("me c"), /fetch=no/);
         await tell("touch c 180000", "touch a:1 2");
         await tree.shows(["c"]);
-        assert.equal(say(tree.pages[0]?.nodes.at(-1)?.displayDetail?.[0]), "TTL 50 h");
+        assert.equal(say(tree.pages[0]?.nodes.at(-1)?.detail?.[0]), "TTL 50 h");
         assert.match(await tell("stats"), /get_hits 0\s+STAT get_misses 0/);
         await eventually("a round that lists nothing", async () => {
           const [page] = tree.pages;

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { child, root } from "../../../src/core/address";
 import { SentLog } from "../../../src/core/contract/sent";
+import { getApiDetail } from "../../../src/core/contract/system";
 import { english, renderAll } from "../../../src/core/text";
 import { memcached } from "../../../src/systems/memcached/system";
 import { facts, NEVER, openSystem, say, using } from "../../support/session";
@@ -41,7 +42,7 @@ describe("Memcached before 1.6, as a fake that answers like it", () => {
         using(open(server, sent), async (session) => {
           let page = await session.children(ROOT, { limit: 10 }, NEVER);
           while (page.coverage.gaps[0]) page = await session.children(ROOT, { limit: 10, resume: true }, NEVER);
-          const [, ...keys] = page.nodes.map((node) => `${node.label} ${renderAll(node.detail, english())}`);
+          const [, ...keys] = page.nodes.map((node) => `${node.label} ${renderAll(getApiDetail(node), english())}`);
           assert.deepEqual(keys, rows);
           assert.equal(facts(await session.describe(child(ROOT, "app:1"), NEVER))["Time to live"], "no TTL");
           assert.ok(!sent.after(0).some(({ operation }) => operation === "gets"));

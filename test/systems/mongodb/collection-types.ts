@@ -137,7 +137,7 @@ export function describeCollectionTypes(port: () => number): void {
       const minutes = rows.map((row) => Math.floor(shownValue(row) / 3));
       assert.deepEqual(minutes, sorted(minutes).reverse());
       assert.deepEqual(sorted(rows.map(shownValue)), sorted(found.series));
-      assert.deepEqual([rows[0]?.title, ...(rows[0]?.displayDetail ?? [])].map(say), [
+      assert.deepEqual([rows[0]?.title, ...(rows[0]?.detail ?? [])].map(say), [
         "2026-03-04T07:13:00.000Z",
         "m: 0",
         "v: 1299",

@@ -3,7 +3,7 @@ import { PYMONGO, tellMongodb } from "../../../dev/servers/neighbours/mongodb";
 import { runPython } from "../../../dev/servers/python";
 import { type Address, child, root } from "../../../src/core/address";
 import type { SearchQuery } from "../../../src/core/contract/search";
-import type { Session } from "../../../src/core/contract/system";
+import { getApiDetail, type Session } from "../../../src/core/contract/system";
 import { documentsIn, valueAt } from "../../../src/systems/mongodb/bson/elements";
 import { mongodb } from "../../../src/systems/mongodb/system";
 import { NEVER, openSystem, type SessionOptions, say, using } from "../../support/session";
@@ -65,7 +65,7 @@ export function describeIdentifiers(port: () => number): void {
           await using(open(query, options), async (own) => {
             const [field, id] = await listAll(own, collection, 10, "{ v: { $lt: 2 } }");
             assert.equal(say(id?.title), `${call}("${GUID}")`);
-            assert.equal(say(field?.displayDetail?.[0]), `id: ${call}("${GUID}")`);
+            assert.equal(say(field?.detail?.[0]), `id: ${call}("${GUID}")`);
             assert.deepEqual(JSON.parse(await displayed(own, child(collection, "1"))).id.$legacyUuid, { [form]: GUID });
           });
       });
@@ -101,7 +101,7 @@ export function describeIdentifiers(port: () => number): void {
       assert.ok(row);
       const _id = { $binary: { base64: CSHARP_BYTES, subType: "03" } };
       assert.deepEqual(
-        [say(row.title), row.displayDetail?.map(say), row.label, row.detail?.map(say)],
+        [say(row.title), row.detail?.map(say), row.label, getApiDetail(row)?.map(say)],
         [`≈ CSUUID("${GUID}")`, ["v: 0", `BinData(3, "${CSHARP_BYTES}")`], JSON.stringify(_id), ["v: 0"]],
       );
       assert.deepEqual(JSON.parse(await displayed(session, row.address))._id, {

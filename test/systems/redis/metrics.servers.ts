@@ -63,7 +63,7 @@ describe("the figures of a Redis", () => {
         const page = await session.entries?.read(keyAt(0, "h"), {}, NEVER);
         const { facts } = await session.read(keyAt(0, "h"), { offset: 0, length: 1_000, lines: true }, NEVER);
         const [row] = await allRows(session, database(0), { refresh: true });
-        const shown = [say(facts?.at(-1)), say(row?.displayDetail?.[0])];
+        const shown = [say(facts?.at(-1)), say(row?.detail?.[0])];
         assert.equal(page?.isMemorySampled, Boolean(mark));
         if (mark) assert.match(shown.join(), /^~.*,~/);
         // A row lacks the number of fields, since reading that resets the idle time.

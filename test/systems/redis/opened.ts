@@ -1,5 +1,12 @@
 import { type Address, child, root } from "../../../src/core/address";
-import type { Node, Page, PageRequest, Session, Values } from "../../../src/core/contract/system";
+import {
+  getApiDetail,
+  type Node,
+  type Page,
+  type PageRequest,
+  type Session,
+  type Values,
+} from "../../../src/core/contract/system";
 import { isComplete } from "../../../src/core/coverage";
 import { english, renderAll } from "../../../src/core/text";
 import { namespaceAt } from "../../../src/systems/kit/names/name-address";
@@ -57,6 +64,6 @@ export const rowsOf = (nodes: readonly Node[]): string[] =>
     .filter(({ kind }) => kind !== "redis.report" && kind !== "redis.channels")
     .map((node) => `${node.label}: ${details(node)}`);
 
-export const details = (node: Node | undefined): string => renderAll(node?.detail, english()) ?? "";
+export const details = (node: Node | undefined): string => renderAll(getApiDetail(node), english()) ?? "";
 
 export const partialText = (page: Page): string => say(page.coverage.gaps[0]?.why);

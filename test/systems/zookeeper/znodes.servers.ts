@@ -112,7 +112,9 @@ describe("a real ZooKeeper", () => {
 
   it("shows what a znode ends with", async () => {
     const { nodes } = await session.children(child(ROOT, "kinds"), { limit: 10 }, NEVER);
-    const rows = Object.fromEntries(nodes.map(({ label, detail }) => [label, renderAll(detail, english())]));
+    const rows = Object.fromEntries(
+      nodes.map(({ label, detail, apiDetail = detail }) => [label, renderAll(apiDetail, english())]),
+    );
     const id = await holder.ask("w", "session");
     assert.equal(rows.ephemeral, `2 B · session ${id} · just now`);
     const about = await described(child(ROOT, "kinds", "ephemeral"));

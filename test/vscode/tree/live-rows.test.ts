@@ -66,7 +66,7 @@ class Server {
   toNode(label: string): Node | undefined {
     const part = this.items.get(label);
     const look = { kind: "fake.item", icon: "", expandable: true, readable: false };
-    return part && { ...look, address: child(TOP, label), label, detail: [part], displayDetail: [part] };
+    return part && { ...look, address: child(TOP, label), label, detail: [part] };
   }
 }
 

@@ -85,13 +85,13 @@ function buildNode({ top }: View, { name, datacenter, rack, share, status, load 
     address: child(top, NODES, name),
     kind: "cassandra.node",
     label: shown(name),
-    detail: [
+    apiDetail: [
       verbatim(`${datacenter} / ${rack}`),
       ...(isNormal ? [] : [verbatim(status ?? "")]),
       ...(load === undefined ? [] : [size(load)]),
       ...(share === undefined ? [] : [shareText(share)]),
     ],
-    displayDetail: [verbatim(isNormal ? `${datacenter} / ${rack}` : status)],
+    detail: [verbatim(isNormal ? `${datacenter} / ${rack}` : status)],
     icon: "server",
     ...(isNormal ? {} : { tone: "warning" }),
     expandable: false,

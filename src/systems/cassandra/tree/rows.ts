@@ -143,7 +143,7 @@ function buildNodes({ top }: View, level: Level, cells: readonly Cell[]): readon
       }),
       icon: isRow ? "symbol-field" : "list-ordered",
       expandable: !isRow,
-      ...(!isRow && { opensSearch: true }),
+      ...(!isRow && { opens: "search" }),
       readable: true,
       copyable: true,
       role: isRow ? text("row") : text("partition"),

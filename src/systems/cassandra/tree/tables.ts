@@ -110,7 +110,7 @@ function tableNode({ top }: View, { keyspace, name, comment, base, isVirtual }: 
     ...(isSystem(keyspace) ? { tone: "muted" } : {}),
     expandable: true,
     readable: true,
-    opensSearch: true,
+    opens: "search",
     role: base === undefined ? text("table") : text("materialized view"),
   };
 }

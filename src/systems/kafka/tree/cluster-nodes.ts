@@ -46,18 +46,18 @@ export async function groupPage(call: CallContext, request: PageRequest): Promis
 function groupNode(call: CallContext, group: GroupListing): Node {
   const { id, type, state, protocolType } = group;
   const tone = chooseTone(state);
+  const protocols = [
+    ...(type ? [verbatim(type)] : []),
+    ...(protocolType && protocolType !== "consumer" && protocolType !== type ? [verbatim(protocolType)] : []),
+  ];
   return {
     address: addressIn(call, "groups", id),
     kind: "kafka.group",
     label: id === "" ? '""' : shown(id),
     ...(shown(id) === id ? {} : { name: id }),
-    detail: [
-      ...(state ? [verbatim(state)] : []),
-      ...(type ? [verbatim(type)] : []),
-      ...(protocolType && protocolType !== "consumer" && protocolType !== type ? [verbatim(protocolType)] : []),
-    ],
+    apiDetail: [...(state ? [verbatim(state)] : []), ...protocols],
     // “Empty” would suggest that nothing is waiting.
-    ...(state && { displayDetail: [state === "Empty" ? text("no members") : verbatim(state)] }),
+    detail: state ? [state === "Empty" ? text("no members") : verbatim(state)] : protocols,
     icon: "organization",
     ...(tone ? { tone } : {}),
     expandable: state !== "Empty" && state !== "Dead",
@@ -102,12 +102,12 @@ function memberNode(call: CallContext, group: string, member: Member): Node {
     kind: "kafka.member",
     label: shown(member.instanceId ?? member.clientId) || shown(member.id),
     name: member.id,
-    detail: [
+    apiDetail: [
       verbatim(shown(member.host)),
       ...(assigned === undefined ? [] : [partitionsText(assigned)]),
       verbatim(shown(member.id)),
     ],
-    displayDetail: [...(assigned === undefined ? [] : [partitionsText(assigned)]), verbatim(shown(member.host))],
+    detail: [...(assigned === undefined ? [] : [partitionsText(assigned)]), verbatim(shown(member.host))],
     icon: "person",
     ...(assigned === 0 ? { tone: "muted" } : {}),
     expandable: false,
@@ -165,14 +165,14 @@ export function brokerNodes(call: CallContext, { metadata, brokers, controller }
     address: addressIn(call, "brokers", String(broker.id)),
     kind: "kafka.broker",
     label: String(broker.id),
-    detail: [
+    apiDetail: [
       ...(broker.fenced ? [text("down")] : []),
       verbatim(formatHostPort(broker)),
       ...(broker.id === controller ? [text("controller")] : []),
       text("leads {0}", count(led.get(broker.id) ?? 0)),
       ...(broker.rack ? [text("rack {0}", broker.rack)] : []),
     ],
-    displayDetail: [
+    detail: [
       ...(broker.fenced ? [text("down")] : []),
       ...(broker.id === controller ? [text("controller")] : []),
       verbatim(formatHostPort(broker)),

@@ -43,7 +43,7 @@ export function listNode(call: CallContext, is: keyof typeof LISTS, detail?: Tex
     ...(detail ? { detail: [detail] } : {}),
     icon,
     expandable: true,
-    ...(is === "topics" && { opensListTable: true }),
+    ...(is === "topics" && { opens: "listTable" }),
     readable: false,
     role,
   };
@@ -68,7 +68,7 @@ export function brokersNode(call: CallContext, { metadata, brokers }: Brokers): 
   const node = listNode(call, "brokers", count(up));
   return up === brokers.length
     ? node
-    : { ...node, displayDetail: [text("{0} of {1}", count(up), count(brokers.length))] };
+    : { ...node, apiDetail: node.detail, detail: [text("{0} of {1}", count(up), count(brokers.length))] };
 }
 
 /** @param list absent: it could not be read */

@@ -1,7 +1,14 @@
 import { type Address, child, formatAddress } from "../../../core/address";
 import { shown, utf8 } from "../../../core/bytes";
 import type { Gap } from "../../../core/contract/coverage";
-import type { Fact, Node, Page, PageRequest, Suggestion } from "../../../core/contract/system";
+import {
+  type Fact,
+  getApiDetail,
+  type Node,
+  type Page,
+  type PageRequest,
+  type Suggestion,
+} from "../../../core/contract/system";
 import { coverageOf } from "../../../core/coverage";
 import { throwIfAborted } from "../../../core/deadline";
 import { Failure, isFailure, nothingAt } from "../../../core/failure";
@@ -198,7 +205,7 @@ export class NameTree {
     const keys = countBelow(view.names, target.prefix);
     if (keys === 0 && !gaps.length) return undefined;
     const node = this.namespaceNode(target.prefix, { keys, isLowerBound: gaps.length > 0, isEstimate });
-    return keys > 0 ? node : { ...node, detail: [text("no keys found yet")], tone: "muted" };
+    return keys > 0 ? node : { ...node, detail: [text("no keys found yet")], apiDetail: undefined, tone: "muted" };
   }
 
   ancestors(address: Address): readonly Address[] {
@@ -212,8 +219,8 @@ export class NameTree {
     const node = await this.find(namespaceAt(this.options.top, prefix), signal);
     return [
       { label: text("Prefix"), value: verbatim(shown(prefix)) },
-      { label: text("Keys"), value: node?.detail?.[0] ?? count(0), isSelfExplanatory: node !== undefined },
-      ...(node?.displayDetail ? [{ label: text("Estimate"), value: OUTDATED_COUNT }] : []),
+      { label: text("Keys"), value: getApiDetail(node)?.[0] ?? count(0), isSelfExplanatory: node !== undefined },
+      ...(node?.apiDetail ? [{ label: text("Estimate"), value: OUTDATED_COUNT }] : []),
     ];
   }
 
@@ -251,17 +258,20 @@ export class NameTree {
     const length = shownAbove < JAVA_HEADER ? javaNameLength(prefix) : undefined;
     // Java stores the length before the text, so names of different length are in different namespaces.
     const notes = length === undefined ? [] : [text("Java names of {0}", size(length))];
+    const detail = [countText(keys), ...notes];
     return {
       address: namespaceAt(top, prefix),
       kind: `${system}.namespace`,
       ...labelBelow(prefix, shownAbove),
-      detail: [countText(keys), ...notes],
-      ...(keys.isEstimate && !keys.isLowerBound ? { displayDetail: [text("~{0}", countText(keys)), ...notes] } : {}),
+      detail,
+      ...(keys.isEstimate && !keys.isLowerBound
+        ? { detail: [text("~{0}", countText(keys)), ...notes], apiDetail: detail }
+        : {}),
       icon: "folder",
       expandable: true,
       readable: false,
       role: text("namespace"),
-      ...(this.options.hasKeyTables && { opensSearch: true }),
+      ...(this.options.hasKeyTables && { opens: "search" }),
     };
   }
 }

@@ -90,13 +90,13 @@ export function keyNode(
   const ttl = known?.ttl ?? -1;
   const rest = formatDetail({ ...known, ttl: undefined });
   const isReadable = !isGone && isAskable;
+  const apiDetail = isGone ? [GONE] : isAskable ? formatDetail(known) : [text("unknown")];
   return {
     address: child(top, key),
     kind: "memcached.key",
     ...labelBelow(key, above),
-    detail: isGone ? [GONE] : isAskable ? formatDetail(known) : [text("unknown")],
-    ...(ttl > 0 ? { displayDetail: [expiry(Date.now() + ttl), ...rest] } : {}),
-    ...(ttl < 0 && known && isAskable ? { displayDetail: rest } : {}),
+    detail: ttl > 0 ? [expiry(Date.now() + ttl), ...rest] : ttl < 0 && known && isAskable ? rest : apiDetail,
+    apiDetail,
     icon: isReadable ? "symbol-key" : "circle-slash",
     ...(isReadable ? { hasBytes: true, copyable: true } : { tone: "muted" as const }),
     expandable: false,

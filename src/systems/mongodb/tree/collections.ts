@@ -90,14 +90,14 @@ function collectionNode(parent: Address, { name, type }: Listed, known: Statisti
     address: child(parent, name),
     kind: type === "view" ? "mongodb.view" : "mongodb.collection",
     label,
-    detail,
+    apiDetail: detail,
     // A time series has its size instead of a count.
-    displayDetail: detail.slice(0, type === "timeseries" ? 2 : 1),
+    detail: detail.slice(0, type === "timeseries" ? 2 : 1),
     icon: type === "view" ? "eye" : type === "timeseries" ? "graph-line" : "files",
     ...(label.startsWith("system.") ? { tone: "muted" } : {}),
     expandable: true,
     readable: true,
-    opensSearch: true,
+    opens: "search",
     role: type === "view" ? text("view") : text("collection"),
   };
 }

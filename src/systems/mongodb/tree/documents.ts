@@ -46,7 +46,7 @@ export function documentNode(
     ...(title || !id ? { title: verbatim(title ?? label) } : {}),
     ...(typeof whole === "string" && whole !== label ? { name: whole } : {}),
     detail,
-    ...(display || legacyId ? { displayDetail: [...(display ?? detail), ...bytes] } : {}),
+    ...(display || legacyId ? { detail: [...(display ?? detail), ...bytes], apiDetail: detail } : {}),
     icon: "json",
     expandable: false,
     readable: true,

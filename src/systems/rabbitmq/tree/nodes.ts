@@ -22,8 +22,8 @@ export function vhostNode(top: Address, fields: Fields): Node {
     address: child(top, name),
     kind: "rabbitmq.vhost",
     ...named(name),
-    detail: waiting(ready, unacknowledged),
-    displayDetail: waitingBriefly(ready, unacknowledged),
+    apiDetail: waiting(ready, unacknowledged),
+    detail: waitingBriefly(ready, unacknowledged),
     icon: "folder-library",
     expandable: true,
     readable: false,
@@ -47,7 +47,7 @@ function waitingBriefly(ready: number | undefined, unacknowledged: number | unde
 }
 
 const LISTS = {
-  queues: { label: "Queues", title: text("Queues"), icon: "inbox", role: text("list of queues"), opensQueues: true },
+  queues: { label: "Queues", title: text("Queues"), icon: "inbox", role: text("list of queues"), opens: "queues" },
   exchanges: {
     label: "Exchanges",
     title: text("Exchanges"),
@@ -79,13 +79,13 @@ export function queueNode(list: Address, queue: Queue): Node {
     address: child(list, name),
     kind: "rabbitmq.queue",
     ...named(name),
-    detail: [
+    apiDetail: [
       ...trouble,
       ...(kept ?? waiting(ready, unacknowledged)),
       ...(consumers === undefined ? [] : [consumers ? text("consumers: {0}", count(consumers)) : text("no consumers")]),
       ...(type === "classic" || !type ? [] : [verbatim(type)]),
     ],
-    displayDetail: [
+    detail: [
       ...trouble,
       ...(kept ?? waitingBriefly(ready, unacknowledged)),
       ...(tone === "warning" ? [text("no consumers")] : []),
@@ -94,7 +94,7 @@ export function queueNode(list: Address, queue: Queue): Node {
     ...(tone ? { tone } : {}),
     expandable: false,
     readable: true,
-    opensQueues: true,
+    opens: "queues",
     role: text("queue"),
   };
 }
@@ -175,7 +175,7 @@ export function connectionNode(list: Address, fields: Fields): Node {
     kind: "rabbitmq.connection",
     label,
     ...(label === name ? {} : { name }),
-    detail: [
+    apiDetail: [
       ...trouble,
       verbatim(shown(textIn(fields, "user"))),
       ...(label === name
@@ -183,7 +183,7 @@ export function connectionNode(list: Address, fields: Fields): Node {
         : [verbatim(`${shown(textIn(fields, "peer_host"))}:${numberIn(fields, "peer_port") ?? "?"}`)]),
       text("channels: {0}", figure(channels)),
     ],
-    displayDetail: [
+    detail: [
       ...trouble,
       ...(channels === undefined ? [] : [plural(channels, "1 channel", "{0} channels")]),
       verbatim(shown(textIn(fields, "user"))),
@@ -200,23 +200,25 @@ export function channelNode(connection: Address, fields: Fields): Node {
   const number = `${numberIn(fields, "number") ?? "?"}`;
   const prefetch = numberIn(fields, "prefetch_count");
   const [consumers, unacknowledged] = [numberIn(fields, "consumer_count"), numberIn(fields, "messages_unacknowledged")];
+  const apiDetail = [
+    text("consumers: {0}", figure(consumers)),
+    text("{0} unacknowledged", figure(unacknowledged)),
+    ...(prefetch ? [text("prefetch {0}", count(prefetch))] : []),
+  ];
   return {
     address: child(connection, number),
     kind: "rabbitmq.channel",
     label: `Channel ${number}`,
     title: text("Channel {0}", number),
     name: textIn(fields, "name"),
-    detail: [
-      text("consumers: {0}", figure(consumers)),
-      text("{0} unacknowledged", figure(unacknowledged)),
-      ...(prefetch ? [text("prefetch {0}", count(prefetch))] : []),
-    ],
-    ...(consumers !== undefined && {
-      displayDetail: [
-        ...(unacknowledged ? waitingBriefly(0, unacknowledged) : []),
-        plural(consumers, "1 consumer", "{0} consumers"),
-      ],
-    }),
+    detail:
+      consumers === undefined
+        ? apiDetail
+        : [
+            ...(unacknowledged ? waitingBriefly(0, unacknowledged) : []),
+            plural(consumers, "1 consumer", "{0} consumers"),
+          ],
+    apiDetail,
     icon: "symbol-event",
     expandable: false,
     readable: true,

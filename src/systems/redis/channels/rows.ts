@@ -96,12 +96,10 @@ export async function channelNodes(
       kind: "redis.channel",
       label: shown(name) || '""',
       name: utf8(name),
-      detail: [
-        ...(subscribers ? [text("Subscribers: {0}", withBound(count(subscribers.total), subscribers))] : []),
-        ...notes,
-      ],
+      detail: notes,
       ...(subscribers && {
-        displayDetail: [withBound(plural(subscribers.total, "1 subscriber", "{0} subscribers"), subscribers), ...notes],
+        detail: [withBound(plural(subscribers.total, "1 subscriber", "{0} subscribers"), subscribers), ...notes],
+        apiDetail: [text("Subscribers: {0}", withBound(count(subscribers.total), subscribers)), ...notes],
       }),
       icon: "broadcast",
       expandable: false,

@@ -29,7 +29,7 @@ export const reportNode = (root: Address, { id, ...look }: ReportRow): Node => (
   ...look,
   expandable: false,
   readable: true,
-  opensServerTab: true,
+  opens: "serverTab",
 });
 
 /** One page of a connection's rows: its databases, the channels, then the reports. The cursor of these is their first id. */

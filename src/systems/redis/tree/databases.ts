@@ -25,7 +25,7 @@ export function databaseNode(root: Address, db: number, home: number, keys: KeyC
     label: `db${db}`,
     detail: [countText(keys)],
     // Database 0 is what every client uses unless told otherwise, so it needs no mark.
-    ...(db === home && home > 0 ? { displayDetail: [countText(keys), text("default")] } : {}),
+    ...(db === home && home > 0 ? { detail: [countText(keys), text("default")], apiDetail: [countText(keys)] } : {}),
     icon: "database",
     ...(keys.keys === 0 ? { tone: "muted" as const } : {}),
     expandable: true,

@@ -16,12 +16,13 @@ export function keyNode(database: Address, key: Uint8Array, above: number, look:
   // Deeper in the tree, the parent row already says so.
   const notes = above === 0 && javaNameLength(key) !== undefined ? [text("Java name")] : [];
   const style = TYPES[look.type ?? ""];
+  const apiDetail = [...(gone ? [GONE] : formatDetail(look)), ...notes];
   return {
     address: child(database, key),
     kind: "redis.key",
     ...labelBelow(key, above),
-    detail: [...(gone ? [GONE] : formatDetail(look)), ...notes],
-    ...(gone || look.denied ? {} : { displayDetail: [...formatRow(look), ...notes] }),
+    detail: gone || look.denied ? apiDetail : [...formatRow(look), ...notes],
+    apiDetail,
     icon: gone ? "circle-slash" : (style?.icon ?? "symbol-key"),
     ...(style && { iconColor: style.color }),
     ...(gone || look.denied ? { tone: "muted" as const } : {}),
@@ -36,7 +37,7 @@ export function keyNode(database: Address, key: Uint8Array, above: number, look:
 
 const collectionMarks = (type: CollectionType): Partial<Node> => ({
   offers: type === "stream" ? ["entries", "lag", "search"] : ["entries", "search"],
-  opensEntries: true,
+  opens: "entries",
   collectionType: type,
 });
 

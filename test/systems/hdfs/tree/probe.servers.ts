@@ -47,7 +47,7 @@ describe("a tree that follows HDFS", () => {
     await files.mkdir(TOP, "counted", "one");
     const { parent } = await session.children(at(TOP, "counted"), { limit: 5, withParent: true }, NEVER);
     const { nodes } = await session.children(at(TOP), { limit: 5 }, NEVER);
-    assert.equal(say(parent?.displayDetail?.[0]), "1 entry");
+    assert.equal(say(parent?.detail?.[0]), "1 entry");
     assert.deepEqual(
       parent,
       nodes.find(({ label }) => label === "counted"),

@@ -42,7 +42,7 @@ async function readRow(clusterId: string, errorCode: number): Promise<string> {
   announced.port = broker.port;
   try {
     return await withSession({ brokers: [`127.0.0.1:${broker.port}`] }, {}, async (session) =>
-      say((await session.find(at("topics", "orders"), NEVER))?.displayDetail?.[0]),
+      say((await session.find(at("topics", "orders"), NEVER))?.detail?.[0]),
     );
   } finally {
     await broker.close();

@@ -47,6 +47,6 @@ export class FollowedTree {
   /** The description of a row, as the tree shows it. */
   describe(path: string, label: string): string | undefined {
     const node = this.pages.get(path)?.nodes.find((row) => row.label === label);
-    return (node?.displayDetail ?? node?.detail)?.map(say).join(" · ");
+    return node?.detail?.map(say).join(" · ");
   }
 }

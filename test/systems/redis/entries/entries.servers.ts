@@ -159,7 +159,7 @@ for (const flavor of ["Redis", "Valkey"])
 
     it("opens collections of any size as a page", async () => {
       await client.hset("small", "a", "1");
-      const opens = async (key: string) => (await session.find(keyAt(0, key), NEVER))?.opensEntries ?? false;
+      const opens = async (key: string) => (await session.find(keyAt(0, key), NEVER))?.opens === "entries";
       assert.deepEqual([await opens("users"), await opens("events"), await opens("small")], [true, true, true]);
     });
 

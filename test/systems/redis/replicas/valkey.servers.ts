@@ -48,7 +48,7 @@ describe("a replica of Valkey 9", () => {
       await cli(primary, "-n", "3", "RENAME", "old", "new");
       await tree.shows(["new"]);
       assert.equal(typeof tree.signals[0], "object");
-      assert.equal(say(tree.pages[0]?.nodes[0]?.displayDetail?.[0]), "replica");
+      assert.equal(say(tree.pages[0]?.nodes[0]?.detail?.[0]), "replica");
       assert.doesNotMatch(await cli(primary, "INFO", "commandstats"), /cmdstat_scan/);
     }));
 });

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import type { Redis } from "ioredis";
+import { getApiDetail } from "../../../../src/core/contract/system";
 import { eventually } from "../../../support/eventually";
 import { FollowedLevels } from "../../../support/followed-levels";
 import { facts, NEVER, say } from "../../../support/session";
@@ -64,11 +65,11 @@ describe("a tree that follows Redis", () => {
       await tree.round();
       const [first, second] = tree.pages[1]?.nodes ?? [];
       assert.deepEqual(
-        first?.displayDetail?.map((part) => say(part)),
+        first?.detail?.map((part) => say(part)),
         ["TTL 50 h", `${await client.memory("USAGE", "a:1")} B`],
       );
-      assert.match(say(second?.displayDetail?.[0]), /^\d+ B$/);
-      assert.equal(say(second?.detail?.[0]), "no TTL");
+      assert.match(say(second?.detail?.[0]), /^\d+ B$/);
+      assert.equal(say(getApiDetail(second)?.[0]), "no TTL");
     }));
 
   it("asks an idle server only for INFO, and resets no idle time on a busy one", async () => {

@@ -180,7 +180,7 @@ function lagPanel(
     service.groupAddress(connection, group, new AbortController().signal);
 
   const showQueue = async (connection: Address, queue: string) =>
-    openRow({ address: await readGroupAddress(connection, queue), opensQueues: true });
+    openRow({ address: await readGroupAddress(connection, queue), opens: "queues" });
 
   async function editQueue(id: string, connection: Address, queue: string): Promise<void> {
     const edit = findEdit(services.observer, connection, id);
