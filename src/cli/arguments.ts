@@ -7,7 +7,7 @@ import { withoutLogin } from "../core/secrets/known-secrets";
 import type { IgnoreEntry } from "../features/rules/policy";
 import { InvalidOption, PAGE_SIZE, parseInput } from "../observer/operations/input";
 import { OPERATIONS, type OperationName } from "../observer/operations/operations";
-import { parseSince } from "../observer/operations/parse-moment";
+import { parseSince } from "../observer/operations/parse-since";
 import { COMMANDS, type CommandName, isCommand } from "./commands";
 import {
   checkTimeZone,

@@ -1,4 +1,8 @@
+import { TIME_EXAMPLES } from "../core/input/time-examples";
 import type { OperationName } from "../observer/operations/operations";
+
+/** A shell needs quotes around the examples that have a space. */
+const TIMES = TIME_EXAMPLES.replace(/[^, ]+ [^,]+/g, '"$&"');
 
 export interface Command {
   /** the operations whose inputs are its flags */
@@ -37,7 +41,7 @@ const CONDITIONS = {
   "where FIELD=VALUE": "the field equals the value; FIELD~TEXT: it contains the text",
   "key KEY": "the exact key; in Redis and Memcached also a pattern",
   "expression EXPR": "such as 'value.total > 100 and not headers.test'",
-  "from POSITION": "2026-03-04T10:30, today, 10m (ago), offset:1042, group:NAME",
+  "from POSITION": `${TIMES}, offset:1042, group:NAME`,
   "to POSITION": "the end of the range, exclusive",
   "time-zone ZONE": "of times without an offset; default: this machine's",
   ...TRACE,
@@ -126,7 +130,7 @@ const TABLE = {
     summary: "Show the lag and verdict of consumer groups, queues and job queues",
     flags: {
       "groups A,B": "only these groups or queues",
-      "since TIME": "add the past lag and what happened: 1h (ago), today, 2026-03-04T10:30",
+      "since TIME": `add the past lag and what happened: ${TIMES}`,
       ...SAMPLE,
       check: "exit with 4 if a verdict is bad",
       strict: "with --check: also check job queues",

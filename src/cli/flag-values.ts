@@ -2,13 +2,13 @@
 
 import type { ApiFieldCondition, ApiPosition } from "../api";
 import type { ImportFormat } from "../core/contract/transfer";
+import { parseDuration } from "../core/input/duration";
+import { parseMoment } from "../core/input/moment";
 import { halfWidth } from "../core/input/punctuation";
 import { offsetAt, type TimeZone } from "../core/input/time";
 import { english, render } from "../core/text";
 import { checkRuleId, type IgnoreEntry } from "../features/rules/policy";
-import { parseMoment } from "../observer/operations/parse-moment";
 import { FORMAT_TITLES, isImportFormat } from "../observer/transfer/import-formats";
-import { parseDuration } from "../systems/kit/keys/ttl";
 import { UsageError } from "./usage-error";
 
 const DIGITS = /^(\d+|\d{1,3}(,\d{3})+)$/;
@@ -73,7 +73,7 @@ export function parsePosition(flag: string, typed: string, zone: TimeZone, now: 
   if (idTime) throw new UsageError(`${flag} takes the time of a stream ID, without its sequence number: ${idTime}.`);
   const time = parseMoment(input, zone, now);
   if (typeof time === "number") return time;
-  const others = "Other positions look like today, 10m, offset:1042 or group:billing.";
+  const others = "Other positions look like offset:1042 or group:billing.";
   throw new UsageError(`${flag} “${typed}” ${render(time, english())}. ${others}`);
 }
 

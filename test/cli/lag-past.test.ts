@@ -7,7 +7,7 @@ import { checkLag } from "../../src/cli/verdicts";
 import { inEnglish, verbatim } from "../../src/core/text";
 import type { LagEvent } from "../../src/features/lag/past/story";
 import { apiLag } from "../../src/observer/operations/lag";
-import { parseSince } from "../../src/observer/operations/parse-moment";
+import { parseSince } from "../../src/observer/operations/parse-since";
 import { createRandom } from "../observer/tables/random-parquet";
 import { group, snapshot, TAKEN_AT, verdict } from "../vscode/panels/pages/lag/snapshot";
 

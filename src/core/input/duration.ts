@@ -1,3 +1,4 @@
+import { type Text, text } from "../text";
 import { halfWidth } from "./punctuation";
 
 /** The spellings of each unit, including those of the Chinese interface. Months and years have no fixed length. */
@@ -30,3 +31,34 @@ export const normalizeDuration = (typed: string): string =>
 
 /** Whether a typed duration has the unit `M`, which is minutes in some programs and months in others. */
 export const hasAmbiguousUnit = (typed: string): boolean => /\d\s*M(?![a-zA-Z])/.test(halfWidth(typed));
+
+/**
+ * The smallest number without a unit that could be a timestamp. As seconds it is 31 years; as a Unix time, which
+ * EXPIREAT and Memcached take, it is in 2001.
+ */
+const MIN_TIMESTAMP = 1_000_000_000;
+
+/** At most two decimals, since the point in 1.500 may be a thousands separator. */
+const NUMBER = /\d+(?:\.\d{1,2})?/.source;
+const SECONDS = new RegExp(`^${NUMBER}$`);
+/** Sticky, so that the terms of a sum are matched without gaps. */
+const TERM = new RegExp(`(${NUMBER})(${Object.keys(DURATION_UNITS).join("|")})`, "gy");
+export const DURATION_EXAMPLES = "90s, 10m, 1.5h, 3 days, 1h30m, 1500ms";
+
+/**
+ * The one syntax of typed durations: `90` (seconds), `1500ms`, `90s`, `10m`, `1.5h`, `3 days` or `1d12h`. Returns
+ * whole milliseconds, or why the input is invalid.
+ * @param examples for the message about invalid input
+ */
+export function parseDuration(typed: string, examples: string = DURATION_EXAMPLES): number | Text {
+  const input = normalizeDuration(typed);
+  if (hasAmbiguousUnit(typed)) return text("“M” could mean minutes or months. Write 10m for minutes, or 30d for days.");
+  if (SECONDS.test(input)) {
+    if (Number(input) < MIN_TIMESTAMP) return Math.round(Number(input) * 1_000);
+    return text("This could be a timestamp or a duration. Add a unit, as in {0}.", "90s, 10m, 2h, 7d");
+  }
+  if (input === "" || input.replace(TERM, "") !== "") return text("Enter a duration such as {0}.", examples);
+  let sum = 0;
+  for (const [, number, unit = ""] of input.matchAll(TERM)) sum += Number(number) * (DURATION_UNITS[unit] ?? 0);
+  return Math.round(sum);
+}

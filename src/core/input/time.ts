@@ -60,21 +60,21 @@ export function readTypedTime(input: string): WrittenTime | "invalid" | undefine
   return readTime(month ? `${year}-${month}-${day}${rest}` : typed);
 }
 
+const DATE_EXAMPLES = "2026-03-04, 2026-03-04 10:30, 2026-03-04T10:30:00.250+08:00";
+
 /**
  * Parses a time into milliseconds since 1970. If the input is not exactly one instant, returns the reason, as the
- * predicate of a sentence about the input.
+ * predicate of a sentence about the input. A field that takes a time calls `parseMoment`, which adds the relative forms.
+ * @param examples for the message about input that is no time
  */
-export function parseTime(input: string, zone?: TimeZone): number | Text {
+export function parseTime(input: string, zone?: TimeZone, examples = DATE_EXAMPLES): number | Text {
   const digits = halfWidth(input).trim();
   // Numbers of other lengths may be seconds, microseconds, or a date without separators.
   if (/^[1-9]\d{12}$/.test(digits)) return Number(digits);
   const time = readTypedTime(input);
   if (time === "invalid") return text("is not a valid date. The order is year, month, day; hours are 00 to 23");
   if (time) return resolveInstant(time, zone);
-  return text(
-    "is not a time. Use {0}, or milliseconds since 1970 (13 digits)",
-    "2026-03-04, 2026-03-04 10:30, 2026-03-04T10:30:00.250+08:00",
-  );
+  return text("is not a time. Use {0}, or milliseconds since 1970 (13 digits)", examples);
 }
 
 /**

@@ -1,7 +1,8 @@
 import type { EntryStart } from "../../core/contract/entries";
+import { parseMoment } from "../../core/input/moment";
 import { parseNumber } from "../../core/input/number";
 import { halfWidth } from "../../core/input/punctuation";
-import { parseTime, type TimeZone } from "../../core/input/time";
+import type { TimeZone } from "../../core/input/time";
 import { type Text, text } from "../../core/text";
 
 /** Where to begin, or why the input is invalid. */
@@ -20,11 +21,11 @@ export function parseScore(input: string): ParsedStart {
   return typeof score === "number" ? { start: { score } } : { problem: score };
 }
 
-export function parseStreamStart(input: string, zone: TimeZone): ParsedStart {
+export function parseStreamStart(input: string, zone: TimeZone, now = Date.now()): ParsedStart {
   const typed = halfWidth(input).trim();
   const isId = /^\d{1,20}(-\d{1,20})?$/.test(typed) && typed.split("-").every((part) => BigInt(part) < 2n ** 64n);
   if (isId) return { start: { id: typed } };
-  const time = parseTime(input, zone);
+  const time = parseMoment(input, zone, now);
   if (typeof time === "number") return { start: { id: `${Math.max(0, time)}` } };
   return { problem: text("“{0}” {1}.", input, time) };
 }

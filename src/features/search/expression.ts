@@ -9,6 +9,7 @@ import {
 } from "../../core/expression/grammar";
 import { scanLexemes } from "../../core/expression/lexemes";
 import type { Failure } from "../../core/failure";
+import { isRelativeTime } from "../../core/input/moment";
 import { halfWidth } from "../../core/input/punctuation";
 import { parseTime, readTypedTime, type TimeZone } from "../../core/input/time";
 import { count, type Text, text } from "../../core/text";
@@ -118,6 +119,16 @@ class ConditionBuilder implements ExpressionBuilder<Token, Condition> {
     const isTime = isRecordTime ? !/^null$/i.test(operand.text) : isOrder && readTypedTime(operand.text);
     const time = isTime && parseTime(isOrder ? completeTime(operand.text) : operand.text, this.zone);
     if (typeof time !== "object") return;
+    // A condition is saved and parsed again for each page, so its meaning must not move with the clock.
+    if (isRelativeTime(operand.text))
+      throw this.failure(
+        text(
+          "a condition needs a date. Put “{0}” into the range of the search, or write {1} for a field named “time”",
+          operand.text,
+          "value.time",
+        ),
+        operand,
+      );
     const isOwnField = isRecordTime && !readTypedTime(operand.text);
     const advice = isOwnField ? text("For a column or field named “time”, write {0}", "value.time") : undefined;
     throw this.failure(withAdvice(text("“{0}” {1}", operand.text, time), advice), operand);

@@ -6,6 +6,7 @@ import type { Access } from "../../core/contract/system";
 import { knownLoss, NO_LOSS } from "../../core/edits/edit-plan";
 import { noUndo } from "../../core/edits/undo";
 import { Failure, isFailure } from "../../core/failure";
+import { parseDuration } from "../../core/input/duration";
 import { DAY_MS } from "../../core/input/time";
 import { count, duration, joinWithComma, type Text, text, verbatim } from "../../core/text";
 import { holderText, listHolders, lockName, masterName } from "../../features/locks/labels";
@@ -18,7 +19,6 @@ import {
 } from "../../features/locks/plan-steps";
 import type { LockStatus } from "../../features/locks/snapshot";
 import { type EditDraft, type EditKind, editSource, required, unusable } from "../../systems/kit/edits";
-import { parseDuration } from "../../systems/kit/keys/ttl";
 
 export type LockEditId = "release" | "extend";
 

@@ -16,7 +16,7 @@ import type { Call } from "./call";
 import { addHints, apiCompleteness, apiMissing } from "./completeness";
 import { apiHistory, apiStory, findPastHint } from "./lag-past";
 import { apiIgnored, apiLevel } from "./levels";
-import { parseSince } from "./parse-moment";
+import { parseSince } from "./parse-since";
 
 const NOT_FOUND = text("No such group was found.");
 const OUTSIDE = text("It exists, but not at this address. To check it, use the address of the connection.");

@@ -1,6 +1,6 @@
 import type { EditInput } from "../../../core/contract/edit";
+import { parseDuration } from "../../../core/input/duration";
 import { type Text, text } from "../../../core/text";
-import { parseDuration } from "../../kit/keys/ttl";
 import { arePairs, HEADERS, type Pair, parsePairs } from "../../kit/pairs";
 
 /** The properties of a message as the API takes them. */

@@ -1,4 +1,5 @@
 import { useState } from "preact/hooks";
+import { TIME_EXAMPLES } from "../../../core/input/time-examples";
 import { Popover } from "../../shared/popover";
 import { fill } from "../../shared/text";
 import { spell } from "../format";
@@ -118,7 +119,8 @@ function TypedBound({ label, bound, onChange }: Omit<BoundProps, "open">) {
     case "time":
       return (
         <DraftInput
-          placeholder="2026-03-04 10:30"
+          placeholder={TIME_EXAMPLES}
+          title={TIME_EXAMPLES}
           aria-label={`${label}: ${words.time}`}
           value={bound.at}
           onCommit={(typed) => onChange({ kind: "time", at: typed.trim() })}
@@ -149,6 +151,7 @@ interface DraftProps {
   readonly id?: string;
   readonly value: string;
   readonly placeholder?: string;
+  readonly title?: string;
   readonly "aria-label"?: string;
   readonly onCommit: (typed: string) => void;
 }

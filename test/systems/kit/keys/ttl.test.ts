@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { parseDuration, parseTtl } from "../../../../src/systems/kit/keys/ttl";
+import { parseDuration } from "../../../../src/core/input/duration";
+import { parseTtl } from "../../../../src/systems/kit/keys/ttl";
 import { say } from "../../../support/session";
 
 const DURATIONS = {

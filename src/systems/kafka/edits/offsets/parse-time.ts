@@ -1,11 +1,14 @@
 import type { EditInput } from "../../../../core/contract/edit";
-import { parseTime as parseInstant } from "../../../../core/input/time";
-import { type Text, text } from "../../../../core/text";
+import { isRelativeTime, parseMoment, TIME_HELP } from "../../../../core/input/moment";
+import { joinSentences, type Text, text } from "../../../../core/text";
 
 /** A timestamp for ListOffsets, where negative numbers have special meanings; or why the input is none. */
-export function parseTime(input: string): bigint | Text {
-  const instant = parseInstant(input);
+export function parseTime(input: string, now = Date.now()): bigint | Text {
+  const instant = parseMoment(input, undefined, now);
   if (typeof instant !== "number") return input.trim() ? text("“{0}” {1}.", input, instant) : text("Enter a time.");
+  // Just after midnight, `23:50` would otherwise skip or delete every record.
+  if (instant > now && isRelativeTime(input))
+    return text("“{0}” is later today. For the day before, begin with “yesterday”.", input);
   return instant < 0 ? text("The time must not be before 1970.") : BigInt(instant);
 }
 
@@ -14,9 +17,9 @@ export const timeInput = (onlyIf: EditInput["onlyIf"]): EditInput => ({
   name: "time",
   type: "text",
   label: text("Time"),
-  help: text(
-    "For example “{0}”, or milliseconds since 1970. The time zone defaults to this machine's.",
-    "2026-11-24T13:00:00Z",
+  help: joinSentences(
+    TIME_HELP,
+    text("The time zone defaults to {0}.", Intl.DateTimeFormat().resolvedOptions().timeZone),
   ),
   onlyIf,
   check(answer) {

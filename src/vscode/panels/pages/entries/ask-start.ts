@@ -1,7 +1,8 @@
 import { window } from "vscode";
 import type { EntryRequest } from "../../../../core/contract/entries";
+import { TIME_HELP } from "../../../../core/input/moment";
 import type { TimeZone } from "../../../../core/input/time";
-import { type Text, text } from "../../../../core/text";
+import { joinSentences, type Text, text } from "../../../../core/text";
 import {
   type ParsedStart,
   parsePosition,
@@ -16,7 +17,7 @@ const STARTS: Readonly<Record<string, readonly [prompt: Text, parse: (input: str
     goToIndex: [text("The index to start at, counted from 0"), parsePosition],
     goToRank: [text("The rank to start at, counted from 0"), parsePosition],
     goToScore: [text("The score to start at"), parseScore],
-    goToId: [text("The ID or the time to start at, such as 2026-03-04 10:30"), parseStreamStart],
+    goToId: [joinSentences(text("The ID or the time to start at."), TIME_HELP), parseStreamStart],
   };
 
 /** Asks where the rows begin. Undefined if the user cancels, or the action is no “Go to”. */

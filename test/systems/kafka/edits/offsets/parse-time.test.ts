@@ -4,7 +4,7 @@ import { parseTime } from "../../../../../src/systems/kafka/edits/offsets/parse-
 import { say } from "../../../../support/session";
 
 function parsed(input: string): string {
-  const time = parseTime(input);
+  const time = parseTime(input, Date.parse("2026-03-04T00:10+01:00"));
   return typeof time === "bigint" ? new Date(Number(time)).toISOString() : say(time);
 }
 
@@ -33,9 +33,13 @@ describe("the time of Reset Offsets", () => {
       assert.equal(parsed(input), `2026-03-${expected}Z`, input);
   });
 
+  it("is not a time of day that is still to come", () => {
+    assert.match(parsed("23:50"), /later today/);
+    assert.equal(parsed("yesterday 23:50"), "2026-03-03T22:50:00.000Z");
+  });
+
   it("is never guessed", () => {
     for (const input of [
-      "now",
       "-5",
       "1772620200",
       "20260304",
@@ -44,7 +48,7 @@ describe("the time of Reset Offsets", () => {
       "2026-03-04-10",
       "2026-03-04 10:30 CST",
     ])
-      assert.match(parsed(input), /^“.+” is not a time\. Use 2026-03-04, .*\.$/, input);
+      assert.match(parsed(input), /^“.+” is not a time\. Use 10m ago, .*\.$/, input);
     assert.equal(parsed(""), "Enter a time.");
     for (const input of ["2026-13-01", "2026-02-29", "2026-04-31", "2026-03-04 24:00", "2026-03-04 10:60"])
       assert.match(parsed(input), /not a valid date/, input);
