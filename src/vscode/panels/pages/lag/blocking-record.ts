@@ -57,7 +57,8 @@ export function blockingRecords(group: GroupLag, write: TableWriter, getRecord: 
     const name = `${topic}/${partition}@${record?.offset ?? nextReadableOffset(sample)}`;
     const title = text("Next Record {0}", name);
     const id = `record ${topic} ${partition}`;
-    if (record) return recordSections(record, { id, title, row, behind }, write);
+    const isSuspect = index === 0 && (verdict.state === "STALLED" || verdict.state === "SILENT");
+    if (record) return recordSections(record, { id, title, row, behind, isSuspect }, write);
     if (state.is === "read") return [];
     const message = state.is === "failed" ? text("Not read: {0}", formatReason(state.failure)) : text("Loading…");
     return [
@@ -85,11 +86,13 @@ interface RecordPlace {
   readonly row: string;
   /** Names another partition in which its consumer may be held up. */
   readonly behind?: Text;
+  /** True: it is the first record shown of a running consumer, which readers take for the cause. */
+  readonly isSuspect: boolean;
 }
 
 function recordSections(
   record: NextRecord,
-  { id, title, row, behind }: RecordPlace,
+  { id, title, row, behind, isSuspect }: RecordPlace,
   write: TableWriter,
 ): readonly Section[] {
   const { faults, obstacles, aborted, key, value, headers, format } = record;
@@ -106,7 +109,7 @@ function recordSections(
       ...(aborted
         ? [line(plural(aborted, "1 aborted record comes before it.", "{0} aborted records come before it."), "info")]
         : []),
-      ...(faults.length ? [] : [line(MAY_BE_GOOD, "muted")]),
+      ...(isSuspect && !faults.length ? [line(MAY_BE_GOOD, "muted")] : []),
       link(PARTITION_ACTIONS.open.id, PARTITION_ACTIONS.open.label),
     ]),
     write.facts(`${id} facts`, [

@@ -125,9 +125,7 @@ function describeKnown(connections: readonly ConnectionOverview[], watchedSince:
     text("Past lag in {0} is known {1}.", own.map(({ name }) => name).join(", "), formatPeriod(since)),
   );
   const known = longer.length
-    ? [...ofLag, text("Other findings are known {0}, while they were checked.", formatPeriod(watchedSince))].reduce(
-        joinSentences,
-      )
+    ? ofLag.reduce(joinSentences)
     : text("Past findings are known {0}, while they were checked.", formatPeriod(watchedSince));
   const reasons = pasts.flatMap(({ name, why }) => (why ? write.say(text("{0} · {1}", name, why)) : []));
   return {

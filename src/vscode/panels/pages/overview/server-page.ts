@@ -14,9 +14,11 @@ import { getHealth } from "./concerns";
 import { locate, writeLink } from "./links";
 import { findOldestRead } from "./overview-page";
 import { createServerTab } from "./own-commands";
-import { describeState, formatMetric, listAbout, listMetricGaps, OWN_REQUESTS } from "./servers";
+import { describeState, formatMetric, listAbout, listMetricGaps } from "./servers";
 
 export const CHARTS_TAB = "charts";
+
+const OWN_REQUESTS = text("Figures of requests and clients include those of Cluster Observer.");
 
 const BYTE_UNITS = ["B", "KB", "MB", "GB", "TB", "PB"];
 

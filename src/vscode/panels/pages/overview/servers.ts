@@ -15,8 +15,6 @@ import { locate, writeLink } from "./links";
 /** Points of a card's chart. */
 const MAX_TREND = 60;
 
-export const OWN_REQUESTS = text("Figures of requests and clients include those of Cluster Observer.");
-
 export function formatMetric({ unit, value, max, isMeasuring }: MetricSeries, isPaused: boolean): Text {
   if (value === undefined)
     return isMeasuring ? (isPaused ? text("not measured") : text("measuring…")) : text("unknown");
@@ -69,9 +67,7 @@ export const buildServers = ({ connections, isPaused }: OverviewSnapshot, write:
           tone: "info" as const,
         })),
     ),
-    {
-      text: write.say(connections.length ? OWN_REQUESTS : text("This profile has no connection, or no longer exists.")),
-    },
+    ...(connections.length ? [] : [{ text: write.say(text("This profile has no connection, or no longer exists.")) }]),
   ],
 });
 

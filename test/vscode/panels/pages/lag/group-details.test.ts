@@ -245,8 +245,9 @@ describe("the next record of an open group", () => {
     );
     const getRecord = () => ({ is: "read", record: valid }) as const;
     const shown = JSON.stringify(groupDetails(snapshot([group("g", stalled)]), "g", english(), [], { getRecord }));
-    assert.deepEqual(shown.match(/\w+ Record orders\/\d|stuck in orders\/\d/g), [
+    assert.deepEqual(shown.match(/\w+ Record orders\/\d|stuck in orders\/\d|good record/g), [
       "Next Record orders/0",
+      "good record",
       "Next Record orders/1",
       "stuck in orders/0",
       "Next Record orders/2",
@@ -256,8 +257,9 @@ describe("the next record of an open group", () => {
   it("is not read for a healthy group, and stays while a group turns silent, stalls and stops", async () => {
     const { state, show } = setUp(() => valid);
     assert.deepEqual([await show("OK"), await show("REBALANCING"), state.reads], ["[]", "[]", []]);
-    for (const held of ["SILENT", "STALLED", "STOPPED"] as const)
+    for (const held of ["SILENT", "STALLED"] as const)
       assert.match(await show(held), /Record orders\/0@109(?!.*Malformed).*may be a good record/);
+    assert.match(await show("STOPPED"), /Record orders\/0@109(?!.*good record)/);
     assert.deepEqual(state.reads, [108n]);
   });
 
