@@ -1,4 +1,5 @@
 import type { GroupSample, PartitionSample } from "../../core/contract/lag";
+import { moveConclusions, NO_CONCLUSIONS, withoutStuck } from "./conclusions";
 import { Timeline } from "./past/timeline";
 import type { Rates } from "./snapshot";
 
@@ -87,9 +88,6 @@ export class GroupHistory {
   readonly busyUntil: Float64Array;
   /** time of the first `assignedAt` since records began to wait */
   readonly firstAssignedAt: Float64Array;
-  /** time of the last sample in which the row was judged stuck; and the same for a growing lag */
-  readonly stuckAt: Float64Array;
-  readonly growingAt: Float64Array;
   /** time of the last sample with lag 0 */
   readonly zeroAt: Float64Array;
   /** the longest recent time, in milliseconds, that records waited for a commit */
@@ -114,16 +112,12 @@ export class GroupHistory {
   resumedAt = Number.NaN;
   /** When its consumers last started after a stop, according to the server's past. */
   startedAt = 0;
-  /** `GroupFacts.isOneShort` when the group was last judged. */
-  wasOneShort = false;
-  /** The key of the partition that the last verdict named, if that was a stall. */
-  stalledKey?: string;
+  /** What the last judgment has concluded. Everything else here was observed. */
+  concluded = NO_CONCLUSIONS;
   phase?: GroupSample["phase"];
   phaseSince = Number.NaN;
   /** time of the first sample after the last rebalance that was noticed */
   assignedAt = Number.NaN;
-  /** time of the last sample in which a partition waited while its consumer worked through others */
-  tookTurnsAt = Number.NaN;
   /** commits that are first seen until this time come from the user's edit, not from a consumer */
   editedUntil = 0;
   /** the ids of the members when they were last read, if the group has been stable since */
@@ -157,8 +151,6 @@ export class GroupHistory {
     this.shortCommits = byRow();
     this.busyUntil = byRow();
     this.firstAssignedAt = byRow();
-    this.stuckAt = byRow();
-    this.growingAt = byRow();
   }
 
   /** Whether the history has this number of slots, and these partitions as its rows in the same order. */
@@ -178,17 +170,16 @@ export class GroupHistory {
    */
   moved(partitions: readonly PartitionSample[], slots: number): GroupHistory {
     const moved = new GroupHistory(partitions, slots, this.timeline);
-    const { takenAt, phase, phaseSince, assignedAt, tookTurnsAt, editedUntil, memberIds, sampledSince, resumedAt } =
-      this;
+    const { takenAt, phase, phaseSince, assignedAt, startedAt, editedUntil, memberIds, sampledSince, resumedAt } = this;
     moved.kept = Math.min(this.kept, slots);
     moved.head = moved.kept - 1;
-    Object.assign(moved, { takenAt, phase, phaseSince, assignedAt, tookTurnsAt, editedUntil, memberIds });
-    const { startedAt, stalledKey, wasOneShort } = this;
-    Object.assign(moved, { sampledSince, resumedAt, startedAt, stalledKey, wasOneShort });
+    Object.assign(moved, { takenAt, phase, phaseSince, assignedAt, editedUntil, memberIds });
+    Object.assign(moved, { sampledSince, resumedAt, startedAt });
     moved.ends.fill(Number.NaN);
     moved.lags.fill(Number.NaN);
     const old = this.rowsByKey();
     const rows = partitions.map((partition) => old.get(partitionKey(partition)));
+    moved.concluded = moveConclusions(this.concluded, rows);
     for (let age = 0; age < moved.kept; age++) {
       const [from, to] = [this.slot(age), moved.slot(age)];
       moved.times[to] = at(this.times, from);
@@ -205,9 +196,9 @@ export class GroupHistory {
 
   /** For a history that was replayed: takes what only samples show from the one with the same rows that it replaces. */
   takeOver(sampled: GroupHistory): void {
-    const { resumedAt, editedUntil, tookTurnsAt, stalledKey } = sampled;
-    Object.assign(this, { sampledSince: resumedAt, resumedAt, editedUntil, tookTurnsAt, stalledKey });
-    this.growingAt.set(sampled.growingAt);
+    const { resumedAt, editedUntil } = sampled;
+    Object.assign(this, { sampledSince: resumedAt, resumedAt, editedUntil });
+    this.concluded = withoutStuck(sampled.concluded);
     for (const [row, rewind] of this.rewinds) this.rewinds.set(row, { ...rewind, isPast: true });
     const theirs = sampled.rare();
     for (const [n, map] of this.rare().entries()) for (const [row, entry] of theirs[n] ?? []) map.set(row, entry);
@@ -277,7 +268,7 @@ export class GroupHistory {
 
   private moments(): readonly Float64Array[] {
     const { watchedSince, committedSince, committedBefore, waitingSince, zeroAt, gap, drift } = this;
-    const ofStalls = [this.waitingAfter, this.busyUntil, this.firstAssignedAt, this.stuckAt, this.growingAt];
+    const ofStalls = [this.waitingAfter, this.busyUntil, this.firstAssignedAt];
     const ofCommits = [this.standingSince, this.progressAt, this.keptUpAt, this.shortCommits];
     return [watchedSince, committedSince, committedBefore, waitingSince, zeroAt, gap, drift, ...ofStalls, ...ofCommits];
   }

@@ -181,7 +181,11 @@ export class LagJudge {
       if (!history) continue;
       const isNew = takenAt - history.resumedAt < this.limits.evidence && !history.timeline.membership.recorded;
       const facts = { ...buildGroupFacts(group, takenAt, history, this.limits), awaitsPast: awaitsPast && isNew };
-      judged.push(yield* judgeGroup(facts, history, this.retentions));
+      const { result, concluded, stall } = yield* judgeGroup(facts, history, this.retentions);
+      history.concluded = concluded;
+      if (concluded.isOneShort) history.timeline.withdrawStalls(group.partitions);
+      if (stall) history.timeline.addStall(stall);
+      judged.push(result);
       yield;
     }
     return judged.sort(worstFirst);

@@ -1,4 +1,5 @@
 import type { GroupSample, LagKind, PartitionSample } from "../../core/contract/lag";
+import { withoutStuck } from "./conclusions";
 import { isMemberless, knownRecord, type Limits, quietFor } from "./facts";
 import { at, decayGap, type GroupHistory, knownAt } from "./history";
 import { LAG_KINDS } from "./kinds";
@@ -189,7 +190,7 @@ function commit(
   history.standingSince[row] = Number.NaN;
   history.progressAt[row] = takenAt - history.takenAt <= limits.earliest ? takenAt : Number.NaN;
   // A consumer that has got past one partition may reach the others next, so all of them are judged anew.
-  if (at(history.stuckAt, row) >= waitingSince) history.stuckAt.fill(Number.NaN);
+  if ((history.concluded.stuckAt.get(row) ?? 0) >= waitingSince) history.concluded = withoutStuck(history.concluded);
   if (before !== undefined && now !== undefined && now < before) {
     const earlier = history.rewinds.get(row)?.from;
     const from = earlier !== undefined && earlier > before ? earlier : before;

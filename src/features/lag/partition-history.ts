@@ -57,7 +57,7 @@ export function buildPartitionHistory(
         ? { ...describeStandstill(history, row, group, record, passedAt), waitingAfter }
         : undefined,
     usesPast: takenAt - (course?.span ?? 0) < history.sampledSince,
-    wasGrowing: at(history.growingAt, row) > since,
+    wasGrowing: (history.concluded.growingAt.get(row) ?? 0) > Math.max(since, at(history.watchedSince, row)),
     endThen: history.endThen[row] ?? 0n,
     committedSince: knownAt(history.committedSince, row),
     committedBefore: knownAt(history.committedBefore, row),
@@ -127,7 +127,7 @@ function describeStandstill(
   return {
     assignedAt: findAssignment(history, row, group),
     arrivedAt: record?.timestamp === undefined ? undefined : Math.max(record.timestamp, passedAt ?? 0),
-    wasStuck: at(history.stuckAt, row) >= at(history.waitingSince, row),
+    wasStuck: (history.concluded.stuckAt.get(row) ?? 0) >= at(history.waitingSince, row),
   };
 }
 

@@ -25,6 +25,9 @@ export const VERDICTS = [
 
 export type VerdictState = (typeof VERDICTS)[number];
 
+const RANKS: ReadonlyMap<VerdictState, number> = new Map(VERDICTS.map((state, rank) => [state, rank]));
+export const verdictRank = (state: VerdictState): number => RANKS.get(state) ?? VERDICTS.length;
+
 /**
  * A verdict, with everything that is needed to check it by hand. Texts and inputs are getters, built on first access:
  * read them by name, since a spread or `JSON.stringify` does not see them.

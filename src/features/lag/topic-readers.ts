@@ -1,7 +1,7 @@
 import type { Missing } from "../../core/contract/lag";
 import { plural } from "../../core/text";
-import { groupRank, verdictRank } from "./judge";
-import { type GroupLag, type LagSnapshot, listMissing, type PartitionLag, type Rates } from "./snapshot";
+import { groupRank } from "./judge";
+import { type GroupLag, type LagSnapshot, listMissing, type PartitionLag, type Rates, verdictRank } from "./snapshot";
 
 /** The groups that read one topic, worst first. Their lags and verdicts cover only that topic. */
 export interface TopicReaders extends Pick<LagSnapshot, "takenAt" | "groups" | "missing"> {

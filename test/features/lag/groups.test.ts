@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { GroupSample } from "../../../src/core/contract/lag";
 import { english, render, text } from "../../../src/core/text";
-import { hotIndexes } from "../../../src/features/lag/judge";
+import { hotIndexes } from "../../../src/features/lag/group-summary";
 import { VERDICTS } from "../../../src/features/lag/snapshot";
 import { EMPTY, group, MINUTE, member, type Point, partition, Scenario, SECOND, STABLE, times } from "./scenario";
 

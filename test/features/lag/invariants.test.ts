@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import type { GroupPhase, GroupSample, PartitionSample } from "../../../src/core/contract/lag";
 import { english, render, verbatim } from "../../../src/core/text";
+import { hotIndexes } from "../../../src/features/lag/group-summary";
 import { GroupHistory, spacingFor } from "../../../src/features/lag/history";
-import { hotIndexes, verdictRank } from "../../../src/features/lag/judge";
-import { type LagSnapshot, VERDICTS } from "../../../src/features/lag/snapshot";
+import { type LagSnapshot, VERDICTS, verdictRank } from "../../../src/features/lag/snapshot";
 import { group, member, partition, Scenario } from "./scenario";
 
 /** One step of a partition: what is written, read, deleted, or what goes wrong. */

@@ -22,7 +22,7 @@ export interface WaitMemory {
   /** Where the consumers stood, such as the committed offset. The wait goes on only if they still stand there. */
   readonly place: string;
   readonly since: number;
-  /** These are as in `GroupHistory`. */
+  /** These are as in `GroupHistory` and its `Conclusions`. */
   readonly waitingAfter?: number;
   readonly progressAt?: number;
   readonly stuckAt?: number;

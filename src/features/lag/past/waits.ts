@@ -17,14 +17,14 @@ export function listWaits(history: GroupHistory, kind: LagKind, limits: Limits):
     const place = sample && takenAt - since >= limits.earliest ? LAG_KINDS[kind].place(sample) : undefined;
     if (!sample || place === undefined) return [];
     // The record at a commit that is one too low has been handled, and did not wait.
-    if (history.wasOneShort && history.endThen[row] === (sample.committed ?? 0n) + 1n) return [];
+    if (history.concluded.isOneShort && history.endThen[row] === (sample.committed ?? 0n) + 1n) return [];
     return {
       partition: partitionKey(sample),
       place,
       since,
       waitingAfter: knownAt(history.waitingAfter, row),
       progressAt: knownAt(history.progressAt, row),
-      stuckAt: knownAt(history.stuckAt, row),
+      stuckAt: history.concluded.stuckAt.get(row),
       gap: knownAt(history.gap, row),
       endThen: String(history.endThen[row]),
     };
@@ -37,15 +37,17 @@ export function recallWaits(history: GroupHistory, kind: LagKind, waits: readonl
   const byPartition = new Map(waits.map((wait) => [wait.partition, wait]));
   const [hold, held] = [history.holds.get(0), byPartition.get(PENDING)];
   if (hold && hold.id === held?.place) history.holds.set(0, { ...hold, since: held.since });
+  const stuckAt = new Map(history.concluded.stuckAt);
   for (const [row, sample] of waits.length ? history.known.entries() : []) {
     const wait = sample && byPartition.get(partitionKey(sample));
     if (!sample?.lag || !wait || wait.place !== LAG_KINDS[kind].place(sample)) continue;
     // The topic was created again, or the commit has moved away and back.
     if ((sample.end ?? 0n) < BigInt(wait.endThen) || at(history.progressAt, row) > wait.since) continue;
-    history.stuckAt[row] = wait.stuckAt ?? Number.NaN;
+    if (wait.stuckAt !== undefined) stuckAt.set(row, wait.stuckAt);
     if (!(wait.since < at(history.waitingSince, row))) continue;
     history.backdateWait(row, wait.since, wait.waitingAfter, BigInt(wait.endThen));
     history.progressAt[row] = knownAt(history.progressAt, row) ?? wait.progressAt ?? Number.NaN;
     history.gap[row] = wait.gap ?? at(history.gap, row);
   }
+  history.concluded = { ...history.concluded, stuckAt };
 }
