@@ -81,6 +81,7 @@ const ORDERS: Record<string, FolderOrder> = {
       overview: ["health", "lag", "locks"],
     },
   },
+  "vscode/panels/pages/search": { levels: [["reading"], ["rows"], ["actions"], ["page"], ["kinds"]] },
   observer: {
     levels: [
       ["found-links.ts", "host.ts", "known-names.ts", "local-files", "readable-name.ts", "sessions.ts"],

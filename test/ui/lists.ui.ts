@@ -62,7 +62,7 @@ describe("lists", () => {
     await eventually(
       "the keys",
       () => workbench.quickInput.choices(),
-      (choices) => choices.join() === [`${DB}/app:us`, `${user}1`, `${user}2`].join(),
+      (choices) => choices.join() === [`${user}1`, `${user}2`, `${DB}/app:us`].join(),
     );
     await workbench.picture("lists-suggestions");
     await workbench.quickInput.pick(`${user}2`);

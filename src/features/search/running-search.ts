@@ -115,8 +115,6 @@ export class RunningSearch {
    * not count towards it: records may have been written since, or lie between them and match only now.
    */
   async remember(hits: readonly SearchHit[]): Promise<void> {
-    // A row of keys may lack its value or a fact, and would then meet each negated condition.
-    if (this.plan.keyTable) return;
     const { signal } = this.running;
     const slice = new TimeSlice();
     const matching: SearchHit[] = [];

@@ -124,7 +124,8 @@ function StatusLine({ state: { status, taken, choices }, frame }: PanelProps) {
 }
 
 /** The buttons in the header that keep a search current: Live, and beside it Notify on Match or Refresh Now. */
-function LiveSwitch({ model, state, frame: { words, profiler, withoutLive } }: PanelProps) {
+function LiveSwitch({ model, state, frame }: PanelProps) {
+  const { words, search: { profiler, withoutLive } = {} } = frame;
   const { search = EVERYTHING, notifies = false } = state.choices;
   const { live, count } = search;
   return (

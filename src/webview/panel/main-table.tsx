@@ -60,7 +60,7 @@ export function MainTable({
               )
             }
             getColumnItems={({ field }) =>
-              field === undefined || frame.withoutCount
+              field === undefined || frame.search?.withoutCount
                 ? []
                 : buildCountItems(field, { count: choices.search?.count, words, onChange: (next) => model.count(next) })
             }

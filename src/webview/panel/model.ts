@@ -264,7 +264,7 @@ export class PanelModel {
     // A query brings its own order and columns, which the sort of an earlier header must not override.
     const isOtherQuery = (search.isStatement || choices.search?.isStatement) && search.text !== choices.search?.text;
     if (isOtherQuery && choices.sort) this.choose({ sort: undefined });
-    const isStopped = frame?.profiler && choices.search?.live && (choices.paused || status.state === "failed");
+    const isStopped = frame?.search?.profiler && choices.search?.live && (choices.paused || status.state === "failed");
     if (isStopped) {
       // Whoever filters or sums up what a stopped profiler has received does not ask to start it again.
       // So Live has to be off before the pause ends.
@@ -282,7 +282,7 @@ export class PanelModel {
 
   /** Reads again after a failure. A profiler must not run while its panel says that it is paused. */
   retry(): void {
-    if (this.state.frame?.profiler && this.state.choices.paused) this.choose({ paused: false });
+    if (this.state.frame?.search?.profiler && this.state.choices.paused) this.choose({ paused: false });
     else this.post({ type: "now" });
   }
 
@@ -290,7 +290,7 @@ export class PanelModel {
   count(count: CountChoices | undefined): void {
     this.choose({ open: undefined });
     const { search = EVERYTHING } = this.state.choices;
-    this.search({ ...search, live: search.live && this.state.frame?.profiler !== undefined, count });
+    this.search({ ...search, live: search.live && this.state.frame?.search?.profiler !== undefined, count });
   }
 
   /** Sends the choices that wait for a pause in typing. */

@@ -6,7 +6,7 @@ import { withMeaning } from "./search/meaning";
 export function refreshPanel(model: PanelModel): boolean {
   const { frame, choices } = model.state;
   if (frame?.filtering !== "search") model.post({ type: "now" });
-  else if (frame.profiler || choices.search?.live) return false;
+  else if (frame.search?.profiler || choices.search?.live) return false;
   else model.search();
   return true;
 }

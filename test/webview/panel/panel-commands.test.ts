@@ -49,7 +49,10 @@ describe("the palette's commands in a page", () => {
 
   it("leave a stopped profiler stopped", () => {
     const search = { ...EVERYTHING, text: "GET", live: true };
-    const { model, sent } = open({ search, paused: true }, { filtering: "search", profiler: { summary: "", by: [] } });
+    const { model, sent } = open(
+      { search, paused: true },
+      { filtering: "search", search: { profiler: { summary: "", by: [] } } },
+    );
     assert.deepEqual([refreshPanel(model), clearPanelFilter(model)], [false, true]);
     assert.ok(!sent.some((message) => message.type === "search" && message.query.live));
   });

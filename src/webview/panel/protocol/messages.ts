@@ -2,7 +2,7 @@ import type { ToData } from "../../data/protocol";
 import type { Action, Heading, Tabs } from "../../shared/heading";
 import type { Words } from "../words";
 import type { Overview } from "./overview";
-import type { Query, SearchChoices, SearchView } from "./search";
+import type { Query, SearchChoices, SearchControls, SearchView } from "./search";
 import type { Section, Sentence } from "./sections";
 import type {
   CellAction,
@@ -101,18 +101,7 @@ export interface Frame {
   readonly hasGrid?: boolean;
   /** Absent: the webview has all rows, and filters them. */
   readonly filtering?: Filtering;
-  /** Present if the search box also takes queries. `start` is the pattern by which they begin, in any case. */
-  readonly language?: { readonly name: string; readonly start: string; readonly example: string };
-  /** True: only keys are searched, so the search box takes `*` and `?` as wildcards for their names. */
-  readonly takesPatterns?: boolean;
-  /** true: nothing that is searched has a time */
-  readonly withoutRange?: boolean;
-  /** true: nothing that is searched can be followed */
-  readonly withoutLive?: boolean;
-  /** true: something that is searched cannot be counted */
-  readonly withoutCount?: boolean;
-  /** Present for a profiler, which has one place and counts while it is live. `by`: the fields of its summary. */
-  readonly profiler?: { readonly summary: string; readonly by: readonly string[] };
+  readonly search?: SearchControls;
   /** Says in the box how its text was understood, and sends "action" with an empty row id to change that. */
   readonly filterMode?: Action;
   /** ways to see the same data, the first by default: single keys, or keys by their pattern */

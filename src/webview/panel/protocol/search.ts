@@ -124,3 +124,19 @@ export interface SearchedPlace {
   /** the name of its connection, if continuing leaves a trace there; one answer holds for the whole connection */
   readonly traceAt?: string;
 }
+
+/** How the controls of a search differ from those of a topic. */
+export interface SearchControls {
+  /** Present if the search box also takes queries. `start` is the pattern by which they begin, in any case. */
+  readonly language?: { readonly name: string; readonly start: string; readonly example: string };
+  /** True: only keys are searched, so the search box takes `*` and `?` as wildcards for their names. */
+  readonly takesPatterns?: boolean;
+  /** True: nothing that is searched has a time. */
+  readonly withoutRange?: boolean;
+  /** True: nothing that is searched can be followed. */
+  readonly withoutLive?: boolean;
+  /** True: something that is searched cannot be counted. */
+  readonly withoutCount?: boolean;
+  /** Present for a profiler, which has one place and counts while it is live. `by`: the fields of its summary. */
+  readonly profiler?: { readonly summary: string; readonly by: readonly string[] };
+}

@@ -1,8 +1,7 @@
 // How the search box reads its text.
 
 import { classifyInput } from "../../../core/expression/classify-input";
-import type { Frame } from "../protocol/messages";
-import type { SearchChoices } from "../protocol/search";
+import type { SearchChoices, SearchControls } from "../protocol/search";
 
 export type Meaning = "text" | "condition" | "statement" | "pattern";
 
@@ -11,7 +10,7 @@ const MAX_START_LENGTH = 10_000;
 
 export const hasNameWildcard = (typed: string): boolean => /[*?]/.test(typed);
 
-export function guessMeaning(typed: string, language: Frame["language"], takesPatterns = false): Meaning {
+export function guessMeaning(typed: string, language: SearchControls["language"], takesPatterns = false): Meaning {
   // Chinese input methods write full-width signs.
   if (language && new RegExp(language.start, "i").test(typed.slice(0, MAX_START_LENGTH).normalize("NFKC")))
     return "statement";

@@ -7,7 +7,8 @@ import { EVERYTHING } from "./choices";
 import { getMeaning, guessMeaning, joinLines, withMeaning } from "./meaning";
 
 /** The one box for a text, a pattern, a condition or a query. It shows which of them it understands, and Enter begins the search. */
-export function SearchBox({ model, state, frame: { words, profiler, language, takesPatterns } }: PanelProps) {
+export function SearchBox({ model, state, frame }: PanelProps) {
+  const { words, search: { profiler, language, takesPatterns } = {} } = frame;
   const { search = EVERYTHING } = state.choices;
   const [typed, setTyped] = useState(model.typed);
   // `useEffect` would run after the next paint, and erase what was typed by then.

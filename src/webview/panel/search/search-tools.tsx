@@ -17,7 +17,7 @@ import { SearchStatus } from "./search-status";
 export function SearchTools(props: LinesProps) {
   const { model, state, frame } = props;
   const { choices, taken, status } = state;
-  const { words, profiler } = frame;
+  const { words, search: { profiler, withoutRange, withoutCount } = {} } = frame;
   const { search = EVERYTHING } = choices;
   const { conditions, key, count } = search;
   const [listsPlaces, setListsPlaces] = useState(false);
@@ -27,7 +27,7 @@ export function SearchTools(props: LinesProps) {
   if (taken?.search && !taken.search.groups) seen.current = taken.search.fields;
   const counting: CountProps = { count, words, onChange: (next) => model.count(next) };
   const isBounded = search.from.kind !== "open" || search.to.kind !== "open";
-  const hasRange = !frame.withoutRange || isBounded;
+  const hasRange = !withoutRange || isBounded;
   const isSummary = count !== undefined && !count.group && count.by.join() === profiler?.by.join();
   return (
     <search>
@@ -43,9 +43,7 @@ export function SearchTools(props: LinesProps) {
             onChoose={(fields) => model.choose({ fields, search: { ...search, fields: [] } })}
           />
         )}
-        {frame.withoutCount ? null : (
-          <CountMenu fields={[...new Set([...seen.current, "key", "value"])]} {...counting} />
-        )}
+        {withoutCount ? null : <CountMenu fields={[...new Set([...seen.current, "key", "value"])]} {...counting} />}
         {profiler ? (
           <button
             type="button"

@@ -3,7 +3,7 @@ import type { Address } from "../../../../src/core/address";
 import type { Session } from "../../../../src/core/contract/system";
 import { decodedLine } from "../../../../src/core/values/decoded-json";
 import { Sessions } from "../../../../src/observer/sessions";
-import { PanelSearch } from "../../../../src/vscode/panels/pages/search/panel-search";
+import { ChannelSearch } from "../../../../src/vscode/panels/pages/search/kinds/channel-search";
 import type { SearchChoices } from "../../../../src/webview/panel/protocol/search";
 import { buildQuery, EVERYTHING } from "../../../../src/webview/panel/search/choices";
 import { eventually } from "../../../support/eventually";
@@ -11,7 +11,7 @@ import { say } from "../../../support/session";
 
 /** The search of a panel at an address, without the editor. It starts with Live on. */
 export class Listener {
-  readonly panel: PanelSearch;
+  readonly panel: ChannelSearch;
   /** "match", or the message of a failure */
   readonly notifications: string[] = [];
 
@@ -23,7 +23,7 @@ export class Listener {
   ) {
     const run: SessionPool["run"] = (_, signal, call) => call(this.session, signal);
     const connection: SessionPool["connection"] = () => undefined;
-    this.panel = new PanelSearch(new Sessions({ run, connection } as SessionPool), address, () => [], {
+    this.panel = new ChannelSearch(new Sessions({ run, connection } as SessionPool), address, () => [], {
       intervalMs: 1_000,
       listener: () => {},
       notify: (failure) => this.notifications.push(failure?.message ?? "match"),

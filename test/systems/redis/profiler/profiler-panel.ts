@@ -8,8 +8,9 @@ import { Sessions } from "../../../../src/observer/sessions";
 import { profilerOffer } from "../../../../src/systems/redis/profiler/offer";
 import type { PanelKind } from "../../../../src/vscode/panels/frame/kind";
 import { PanelController } from "../../../../src/vscode/panels/frame/panel-controller";
-import { commandFrame, commandTable } from "../../../../src/vscode/panels/pages/search/command-rows";
-import { PanelSearch, type PlacesSnapshot } from "../../../../src/vscode/panels/pages/search/panel-search";
+import { commandFrame, commandTable } from "../../../../src/vscode/panels/pages/search/kinds/command-rows";
+import { ProfilerSearch } from "../../../../src/vscode/panels/pages/search/kinds/profiler-search";
+import type { PlacesSnapshot } from "../../../../src/vscode/panels/pages/search/reading/snapshot";
 import { PanelModel } from "../../../../src/webview/panel/model";
 import type { Choices } from "../../../../src/webview/panel/protocol/messages";
 import type { SearchChoices } from "../../../../src/webview/panel/protocol/search";
@@ -34,7 +35,7 @@ export class ProfilerPanel {
   questions = 0;
   /** the number of matches that the search has read, also while the page is hidden */
   matchesRead = 0;
-  private search: PanelSearch | undefined;
+  private search: ProfilerSearch | undefined;
   private readonly controller: PanelController<PlacesSnapshot>;
   private readonly minuteTimers = new Set<() => void>();
 
@@ -67,7 +68,7 @@ export class ProfilerPanel {
       }),
       subscribe: (address, options) => {
         const sessions = new Sessions({ run, connection } as SessionPool);
-        this.search = new PanelSearch(sessions, address, () => [], { ...options, clock, confirmProfiler });
+        this.search = new ProfilerSearch(confirmProfiler, sessions, address, () => [], { ...options, clock });
         return this.search;
       },
       table: (snapshot, view) => commandTable(snapshot, view, profilerOffer),

@@ -167,7 +167,7 @@ describe("the Redis profiler", () => {
   it("sums up by command and key pattern while it runs", async () => {
     const panel = await start();
     await client.keys("*");
-    panel.page.count({ by: panel.page.state.frame?.profiler?.by ?? [], onlyDuplicates: false });
+    panel.page.count({ by: panel.page.state.frame?.search?.profiler?.by ?? [], onlyDuplicates: false });
     await panel.says(/KEYS blocks the server/);
     await Promise.all(Array.from({ length: 500 }, (_, id) => client.get(`user:${id}`)));
     await eventually(

@@ -22,11 +22,11 @@ import { localize } from "../../../localize";
 import { confirm, explain, inform, withProgress } from "../../../notifications";
 import type { FeatureContext } from "../../frame/context";
 import type { Panels } from "../../frame/panels";
+import { sendAgain } from "./actions/send";
 import { FIRST_TAB } from "./page/page-search";
-import type { PlacesSnapshot } from "./panel-search";
-import { readAll } from "./read-all";
-import { exportCoverage } from "./search-view";
-import { sendAgain } from "./send";
+import { readAll } from "./reading/read-all";
+import type { PlacesSnapshot } from "./reading/snapshot";
+import { exportCoverage } from "./rows/search-view";
 
 const MINUTE_MS = 60_000;
 

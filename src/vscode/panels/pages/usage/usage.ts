@@ -16,7 +16,7 @@ import type { FeatureContext } from "../../frame/context";
 import { addPanel } from "../../frame/feature";
 import type { PanelKind } from "../../frame/kind";
 import type { Panels } from "../../frame/panels";
-import { editMatches } from "../search/edit-matches";
+import { editMatches } from "../search/actions/edit-matches";
 import { describeFacets, searchLastingKeys } from "./lasting-keys";
 import { exportedUsage, usageDetails } from "./usage-details";
 import { EDIT, FIND_LASTING, keyAt, keysOfSum, listUsageMatches, usageFrame, usageTable } from "./usage-rows";

@@ -9,9 +9,9 @@ import { english } from "../../../../../src/core/text";
 import type { Observer } from "../../../../../src/observer/observer";
 import { Sessions } from "../../../../../src/observer/sessions";
 import { ShownExport } from "../../../../../src/vscode/panels/frame/values/shown-export";
-import { searchTable } from "../../../../../src/vscode/panels/pages/search/hit-rows";
-import { listHitMatches } from "../../../../../src/vscode/panels/pages/search/hit-values";
-import { PanelSearch } from "../../../../../src/vscode/panels/pages/search/panel-search";
+import { writeKeyRows } from "../../../../../src/vscode/panels/pages/search/kinds/key-rows";
+import { KeySearch } from "../../../../../src/vscode/panels/pages/search/kinds/key-search";
+import { listHitMatches } from "../../../../../src/vscode/panels/pages/search/rows/hit-values";
 import { cellText, sortRows } from "../../../../../src/webview/panel/lines";
 import { type SearchChoices, SHOW_VALUES } from "../../../../../src/webview/panel/protocol/search";
 import type { Row } from "../../../../../src/webview/panel/protocol/table";
@@ -55,7 +55,7 @@ describe("the table of a key prefix", () => {
     const session = await opened({ url: server.url, ...values }, options);
     const run: SessionPool["run"] = (_, signal, call) => call(session, signal);
     const sessions = new Sessions({ run, connection: (_) => ({ system: "redis" }) } as SessionPool);
-    const panel = new PanelSearch(sessions, BIKES, () => rules, { intervalMs: 0, listener() {} });
+    const panel = new KeySearch(sessions, BIKES, () => rules, { intervalMs: 0, listener() {} });
     closers.push(
       () => panel.dispose(),
       () => session.close(),
@@ -66,7 +66,7 @@ describe("the table of a key prefix", () => {
       await eventually(async () => assert.ok(panel.state !== before && panel.state.status !== "searching"));
       assert.ifError(panel.state.failure);
       const snapshot = panel.state.snapshot ?? assert.fail();
-      const table = await searchTable(snapshot, { reader: english(), connection: BIKES, choices }, () => "db0");
+      const table = await writeKeyRows(snapshot, { reader: english(), connection: BIKES, choices }, () => "db0");
       return { ...table, place: snapshot.places[0] ?? assert.fail() };
     }
     return {

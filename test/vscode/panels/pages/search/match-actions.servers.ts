@@ -12,15 +12,17 @@ import { compileFilter } from "../../../../../src/features/search/filter";
 import type { Observer } from "../../../../../src/observer/observer";
 import { createPlainObserver } from "../../../../../src/observer/plain-host";
 import { namespaceAt } from "../../../../../src/systems/kit/names/name-address";
+import { findPlaceOffer } from "../../../../../src/vscode/panels/frame/place-offer";
 import { TableWriter } from "../../../../../src/vscode/panels/frame/table-writer";
-import type { MatchEdits } from "../../../../../src/vscode/panels/pages/search/edit-matches";
+import type { MatchEdits } from "../../../../../src/vscode/panels/pages/search/actions/edit-matches";
 import {
   buildMatchButtons,
   listMatchActions,
   openMatchEdits,
-} from "../../../../../src/vscode/panels/pages/search/match-actions";
-import { PanelSearch } from "../../../../../src/vscode/panels/pages/search/panel-search";
-import { findPatternHint } from "../../../../../src/vscode/panels/pages/search/pattern-hint";
+} from "../../../../../src/vscode/panels/pages/search/actions/match-actions";
+import { KeySearch } from "../../../../../src/vscode/panels/pages/search/kinds/key-search";
+import { PanelSearch } from "../../../../../src/vscode/panels/pages/search/reading/panel-search";
+import { findPatternHint } from "../../../../../src/vscode/panels/pages/search/rows/pattern-hint";
 import { searchLastingKeys } from "../../../../../src/vscode/panels/pages/usage/lasting-keys";
 import type { SearchChoices } from "../../../../../src/webview/panel/protocol/search";
 import { buildQuery, EVERYTHING } from "../../../../../src/webview/panel/search/choices";
@@ -68,7 +70,8 @@ describe("the edits of a search's Redis keys", () => {
   const getSnapshot = () => panel?.state.snapshot ?? assert.fail(panel?.state.failure);
   async function search(choices: Partial<SearchChoices>, place: Address = DB, rules: string[] = []): Promise<void> {
     panel?.dispose();
-    panel = new PanelSearch(observer, place, () => rules, { intervalMs: 0, listener() {} });
+    const Search = findPlaceOffer(observer, place)?.hasKeyTable ? KeySearch : PanelSearch;
+    panel = new Search(observer, place, () => rules, { intervalMs: 0, listener() {} });
     panel.search(buildQuery({ ...EVERYTHING, ...choices }, true));
     await eventually(async () => assert.notEqual(getSnapshot().places[0]?.state, "searching"));
     assert.ifError(panel.state.failure);

@@ -10,7 +10,7 @@ import type { Sessions } from "../../../../../src/observer/sessions";
 import { GroupLister } from "../../../../../src/vscode/count/group-lister";
 import { buildGroupsView, exportGroups } from "../../../../../src/vscode/count/groups-view";
 import { keptSearch } from "../../../../../src/vscode/panels/frame/messages";
-import { PanelSearch } from "../../../../../src/vscode/panels/pages/search/panel-search";
+import { PanelSearch } from "../../../../../src/vscode/panels/pages/search/reading/panel-search";
 import type { SearchChoices } from "../../../../../src/webview/panel/protocol/search";
 import { buildQuery, EVERYTHING } from "../../../../../src/webview/panel/search/choices";
 import { type CountChoices, formatShare, openGroup } from "../../../../../src/webview/shared/count";

@@ -6,7 +6,7 @@ import { coverageOf, IN_PROGRESS } from "../../../../../src/core/coverage";
 import { Failure } from "../../../../../src/core/failure";
 import { verbatim } from "../../../../../src/core/text";
 import { namedItem, textContent } from "../../../../../src/systems/kit/search/items";
-import { parsePartitions, parsePosition } from "../../../../../src/vscode/panels/pages/search/queries";
+import { parsePartitions, parsePosition } from "../../../../../src/vscode/panels/pages/search/reading/queries";
 import { eventually } from "../../../../support/eventually";
 import { NEVER } from "../../../../support/session";
 import { Listener } from "../../../../systems/redis/channels/listener";

@@ -6,8 +6,8 @@ import { Failure } from "../../../../../src/core/failure";
 import { verbatim } from "../../../../../src/core/text";
 import { exportedHits } from "../../../../../src/observer/exports/hit-export";
 import type { Sessions } from "../../../../../src/observer/sessions";
-import { readAll } from "../../../../../src/vscode/panels/pages/search/read-all";
-import { exportCoverage } from "../../../../../src/vscode/panels/pages/search/search-view";
+import { readAll } from "../../../../../src/vscode/panels/pages/search/reading/read-all";
+import { exportCoverage } from "../../../../../src/vscode/panels/pages/search/rows/search-view";
 import { buildQuery, EVERYTHING } from "../../../../../src/webview/panel/search/choices";
 import { itemOf } from "../../../../features/search/items";
 

@@ -2,18 +2,19 @@
 
 import assert from "node:assert/strict";
 import { servers } from "../../../../../dev/servers/shared";
-import { english, text } from "../../../../../src/core/text";
+import { english } from "../../../../../src/core/text";
 import type { Observer } from "../../../../../src/observer/observer";
 import { POLL_MS } from "../../../../../src/observer/pages/page-reading";
 import { createPlainObserver } from "../../../../../src/observer/plain-host";
-import type { PanelKind } from "../../../../../src/vscode/panels/frame/kind";
 import { TableWriter } from "../../../../../src/vscode/panels/frame/table-writer";
 import { selectTab } from "../../../../../src/vscode/panels/frame/tabs/select-tab";
-import { searchFrame, searchTable } from "../../../../../src/vscode/panels/pages/search/hit-rows";
+import { listTopicFacts } from "../../../../../src/vscode/panels/pages/search/kinds/topic-facts";
 import { FACTS_DELAY_MS } from "../../../../../src/vscode/panels/pages/search/page/page-search";
-import { withPages } from "../../../../../src/vscode/panels/pages/search/page/with-pages";
-import { PanelSearch, type PlacesSnapshot } from "../../../../../src/vscode/panels/pages/search/panel-search";
-import { buildSearchHeading } from "../../../../../src/vscode/panels/pages/search/search-heading";
+import type { SearchKind } from "../../../../../src/vscode/panels/pages/search/page/search-kind";
+import { createSearchPage } from "../../../../../src/vscode/panels/pages/search/page/search-page";
+import { PanelSearch } from "../../../../../src/vscode/panels/pages/search/reading/panel-search";
+import { searchFrame, searchTable } from "../../../../../src/vscode/panels/pages/search/rows/hit-rows";
+import { buildSearchHeading } from "../../../../../src/vscode/panels/pages/search/rows/search-heading";
 import { cellText } from "../../../../../src/webview/panel/lines";
 import { type SearchChoices, WHOLE_HISTOGRAM } from "../../../../../src/webview/panel/protocol/search";
 import { buildQuery, EVERYTHING } from "../../../../../src/webview/panel/search/choices";
@@ -59,14 +60,13 @@ describe("the page of a topic", () => {
       .map(({ operation }) => operation)
       .join();
 
-  const search: PanelKind<PlacesSnapshot> = {
-    id: "search",
-    title: text("Search"),
+  const search: SearchKind = {
+    listFacts: listTopicFacts,
     frame: (reader, address, snapshot) => ({
       ...searchFrame(reader, false, snapshot),
       heading: buildSearchHeading(new TableWriter(reader), observer, address, snapshot, undefined),
     }),
-    subscribe: (address, options) => new PanelSearch(observer, address, () => [], options),
+    createSearch: (...parts) => new PanelSearch(...parts),
     table: (snapshot, view) => searchTable(snapshot, view, () => ""),
     details: () => undefined,
     exported: () => assert.fail(),
@@ -77,7 +77,8 @@ describe("the page of a topic", () => {
   async function open(topic: string, tab?: string, mayPoll = true) {
     const address = at("topics", topic);
     const edits: unknown[] = [];
-    const kind = withPages(search, {
+    const kind = createSearchPage(() => search, {
+      listHidingRules: () => [],
       sessions: observer,
       lag: (await observer.monitors()).lag,
       clock,

@@ -7,9 +7,9 @@ import type { HistogramState } from "../../../../../observer/pages/page-reading"
 import type { Position, SearchView } from "../../../../../webview/panel/protocol/search";
 import { isOnlyPlace } from "../../../frame/place-offer";
 import type { TableWriter } from "../../../frame/table-writer";
-import type { PlacesSnapshot } from "../panel-search";
-import { parsePartitions, parsePosition } from "../queries";
-import { hasUnreadPart } from "../search-view";
+import { parsePartitions, parsePosition } from "../reading/queries";
+import type { PlacesSnapshot } from "../reading/snapshot";
+import { hasUnreadPart } from "../rows/search-view";
 
 /** The times and partitions of a search. Undefined unless it lists the records of the page's own place. */
 export function findScope(address: Address, snapshot: PlacesSnapshot | undefined): HistogramScope | undefined {

@@ -2,6 +2,7 @@ import { commands } from "vscode";
 import { addressFromUriParts, containsAddress } from "../../../../../core/address";
 import { lag as lagFeature } from "../../../../../features/features";
 import type { LagService } from "../../../../../observer/monitors/lag-service";
+import { saveAllowTrace } from "../../../../profiles/save-allow-trace";
 import { SECTION, settings } from "../../../../settings";
 import { toUri } from "../../../../uris";
 import type { FeatureContext } from "../../../frame/context";
@@ -10,13 +11,15 @@ import type { PageHost } from "./page-search";
 
 /** Connects pages to the editor's settings, edits and other panels. */
 export const createPageHost = (
-  { services: { observer, profiles, documents }, editor }: FeatureContext,
+  { services: { observer, profiles, documents }, editor, report }: FeatureContext,
   lag: LagService,
   showRange: PageHost["showRange"],
 ): PageHost => ({
   sessions: observer,
   lag,
   showRange,
+  listHidingRules: settings.hidden,
+  saveAllowTrace: (place) => void saveAllowTrace(observer, place).catch(report),
   lagIntervalMs: () => settings.interval(lagFeature),
   mayPoll: ({ profile }) => settings.followsServer(profiles.byId(profile)?.production ?? false),
   isProduction: ({ profile }) => profiles.byId(profile)?.production ?? false,

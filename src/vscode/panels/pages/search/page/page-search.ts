@@ -1,6 +1,7 @@
 import type { Address } from "../../../../../core/address";
 import type { Answers } from "../../../../../core/contract/edit";
 import { systemClock } from "../../../../../core/deadline";
+import type { Failure } from "../../../../../core/failure";
 import type { MonitorState } from "../../../../../features/subscription";
 import {
   CONSUMERS_TAB,
@@ -12,12 +13,18 @@ import {
 import type { Choices } from "../../../../../webview/panel/protocol/messages";
 import { type Query, type SearchChoices, WHOLE_HISTOGRAM } from "../../../../../webview/panel/protocol/search";
 import type { InitialChoices, PanelSubscription } from "../../../frame/kind";
-import type { PlacesSnapshot } from "../panel-search";
+import type { Pausing } from "../reading/panel-search";
+import type { PlacesSnapshot } from "../reading/snapshot";
 import { findScope } from "./page-histogram";
 
 /** What a page needs of the editor. */
 export interface PageHost
   extends Pick<PageReadingParts, "sessions" | "lag" | "lagIntervalMs" | "isProduction" | "clock"> {
+  /** Expressions: what fulfils one of them is hidden. */
+  listHidingRules(): readonly string[];
+  /** Reports the first new match of a hidden page, or the failure that ended its search. */
+  notify?(address: Address, failure?: Failure): void;
+  saveAllowTrace?(place: Address): void;
   mayPoll(address: Address): boolean;
   runEdit(id: string, target: Address, answers: Answers): Promise<void>;
   showLag(group: Address): Promise<void>;
@@ -103,7 +110,7 @@ export class PageSearch implements PanelSubscription<PageSnapshot> {
     this.publish();
   }
 
-  set({ paused = this.paused, isHidden = false }: { readonly paused?: boolean; readonly isHidden?: boolean }): void {
+  set({ paused = this.paused, isHidden = false }: Pausing): void {
     this.paused = paused;
     this.isHidden = isHidden;
     this.updateSearch();
@@ -124,7 +131,7 @@ export class PageSearch implements PanelSubscription<PageSnapshot> {
 
   /** Reads the facts and the shown tab after an edit. A search of records stays, since an edit does not change them. */
   expire(): void {
-    if (this.inner.state.snapshot?.isTable) this.inner.refresh();
+    if (this.inner.state.snapshot?.reading?.followsEdits) this.inner.refresh();
     this.reading.refresh();
   }
 

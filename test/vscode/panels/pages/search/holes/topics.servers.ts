@@ -7,7 +7,7 @@ import type { Producer } from "kafkajs";
 import { servers } from "../../../../../../dev/servers/shared";
 import type { SearchHit } from "../../../../../../src/core/contract/search";
 import type { Session } from "../../../../../../src/core/contract/system";
-import { summarizeHits } from "../../../../../../src/vscode/panels/pages/search/search-view";
+import { summarizeHits } from "../../../../../../src/vscode/panels/pages/search/rows/search-view";
 import type { SearchChoices } from "../../../../../../src/webview/panel/protocol/search";
 import { CutProxy } from "../../../../../support/cut-proxy";
 import { eventually } from "../../../../../support/eventually";

@@ -1,0 +1,177 @@
+import { connectionKey } from "../../../../../connections/session-pool";
+import { type Address, formatAddress, parseAddress } from "../../../../../core/address";
+import type { ReadSource } from "../../../../../core/contract/read-source";
+import type { SearchHit, SearchRequest, SearchStep } from "../../../../../core/contract/search";
+import { inOrder } from "../../../../../features/search/kept-hits";
+import { RunningSearch, type RunningSearchParts, type SearchPlan } from "../../../../../features/search/running-search";
+import type { MonitorState } from "../../../../../features/subscription";
+import { requireLanguage } from "../../../../../observer/search/language";
+import { checkCountedRange } from "../../../../../observer/search/ranges";
+import type { Sessions } from "../../../../../observer/sessions";
+import type { Query } from "../../../../../webview/panel/protocol/search";
+import { findSearchOffer, findUnit } from "../../../frame/place-offer";
+import { findHint } from "./hints";
+import { PanelCount } from "./panel-count";
+import { buildPlan, pickConditions } from "./queries";
+import { compileRowQuery, type RowQuery } from "./row-query";
+import type { PlacesSnapshot, Reading } from "./snapshot";
+import type { TraceConsent } from "./trace-consent";
+
+interface QueryRunParts extends Pick<RunningSearchParts, "changed" | "clock"> {
+  readonly sessions: Sessions;
+  /** The panel's own place, which is searched unless the query names others. */
+  readonly address: Address;
+  readonly reading: Reading;
+  /** Expressions: what fulfils one of them is hidden. */
+  readonly rules: readonly string[];
+  readonly consent: TraceConsent;
+  /** A run that differs only in Live, of which as many rows are loaded again. */
+  readonly loaded?: QueryRun;
+  readonly isFirst: boolean;
+  readonly step: Sessions["searchStep"];
+  /** Called when a count has a new list of groups. */
+  onListed(): void;
+}
+
+/** One query at work: a `RunningSearch` in each of its places, which finds rows or counts groups. */
+export class QueryRun {
+  private readonly matcher: RowQuery | PanelCount;
+  private readonly plan: SearchPlan;
+  private readonly searches: readonly { readonly address: Address; readonly search: RunningSearch }[];
+  private readonly origins = new Map<Address, ReadSource>();
+  private readonly arrivals = new WeakMap<SearchHit, number>();
+  /** When it began, or its last step succeeded. */
+  private readAt = Date.now();
+
+  /** Throws a `Failure` for an invalid query. */
+  constructor(
+    query: Query,
+    private readonly parts: QueryRunParts,
+  ) {
+    const { reading, rules, consent, loaded, changed, clock } = parts;
+    const plan = buildPlan(query);
+    if (query.count && !query.count.group) {
+      const { by, measure } = query.count;
+      this.matcher = new PanelCount({ by, measure }, pickConditions(query), rules, parts.onListed, plan.keys);
+      this.plan = { ...plan, filter: this.matcher.filter, order: "oldest", live: query.live && reading.countsLive };
+    } else {
+      this.matcher = compileRowQuery(query, plan, rules);
+      this.plan = {
+        ...plan,
+        filter: this.matcher.filter,
+        ...reading.request,
+        ...(parts.isFirst && reading.firstRequest),
+      };
+    }
+    const addresses = query.places.length
+      ? query.places.flatMap((place) => parseAddress(place) ?? [])
+      : [parts.address];
+    this.searches = addresses.map((address) => {
+      const own = {
+        ...this.plan,
+        sink: this.count?.createSink(),
+        ...(consent.hasContinued(address) && { allowTrace: true }),
+      };
+      const search = new RunningSearch(own, {
+        step: (request, signal) => this.step(address, request, signal),
+        changed,
+        clock,
+        share: reading.share ?? 1 / addresses.length,
+        firstPage: reading.firstPage ?? loaded?.findSearch(address)?.snapshot.hits.length,
+      });
+      return { address, search };
+    });
+  }
+
+  get count(): PanelCount | undefined {
+    return this.matcher instanceof PanelCount ? this.matcher : undefined;
+  }
+
+  get places(): PlacesSnapshot["places"] {
+    return this.searches.map(({ address, search }) => ({
+      address,
+      origin: this.origins.get(address),
+      ...search.snapshot,
+    }));
+  }
+
+  findSearch(place: Address): RunningSearch | undefined {
+    return this.searches.find(({ address }) => formatAddress(address) === formatAddress(place))?.search;
+  }
+
+  /** Shows the hits of a run of the same range meanwhile, if they still match. */
+  remember(earlier: QueryRun): void {
+    for (const { address, hits } of earlier.places) void this.findSearch(address)?.remember(hits);
+  }
+
+  /** Continues in a place. If that has asked about a trace, so do all places of its connection that have. */
+  more(place: Address, isAlways: boolean): void {
+    const { consent, reading } = this.parts;
+    const found = this.findSearch(place);
+    if (found?.snapshot.state === "paused" && !reading.continuesWithoutTrace) consent.noteContinued(place);
+    if (found?.snapshot.asksAboutTrace) {
+      consent.allow(place, isAlways);
+      for (const { address, search } of this.searches)
+        if (search.snapshot.asksAboutTrace && connectionKey(address) === connectionKey(place)) search.more();
+    } else found?.more();
+  }
+
+  pause(paused: boolean): void {
+    for (const { search } of this.searches) search.pause(paused);
+  }
+
+  /** @param query the panel's current one, which may show another part of the same count */
+  describe(query: Query, paused: boolean): MonitorState<PlacesSnapshot> & { readonly snapshot: PlacesSnapshot } {
+    const { sessions, reading, consent } = this.parts;
+    const { places, matcher } = this;
+    const hits = places.flatMap((place) => place.hits);
+    const isBusy = places.some(({ state }) => state === "searching");
+    const found: PlacesSnapshot = {
+      takenAt: this.readAt,
+      hits: reading.keepsOrder ? hits : inOrder(hits, query.order),
+      reading,
+      unit: findUnit(
+        sessions,
+        places.map(({ address }) => address),
+      ),
+      order: query.order,
+      arrivals: this.arrivals,
+      wanted: query,
+      places,
+      hidden: matcher.hidden(),
+      ...(matcher instanceof PanelCount
+        ? { count: matcher.snapshot(places, isBusy && !paused) }
+        : {
+            readsValues: matcher.readsValues,
+            selectMatches: (place) => ({
+              places: [place],
+              search: matcher.repeat(),
+              allowTrace: consent.allows(place),
+            }),
+          }),
+    };
+    const isSearching = isBusy || found.count?.state === "reading";
+    const snapshot = { ...found, hint: findHint(sessions, found, query, this.plan, isSearching) };
+    // Of several places, each one says itself why it has failed.
+    if (places.length === 1 && places[0]?.failure) return { status: "failed", snapshot, failure: places[0].failure };
+    const isLive = places.some(({ live }) => live);
+    const atRest = places.some(({ canContinue, failure }) => canContinue && !failure) ? "paused" : "done";
+    return { status: paused ? "paused" : isSearching ? "searching" : isLive ? "live" : atRest, snapshot };
+  }
+
+  private async step(address: Address, given: SearchRequest, signal: AbortSignal): Promise<SearchStep> {
+    const { sessions, consent } = this.parts;
+    const request = {
+      ...given,
+      ...(findSearchOffer(sessions, address)?.hasEntries?.(address) && { entries: true }),
+      ...(consent.allows(address) && { allowTrace: true }),
+    };
+    if (request.statement) requireLanguage(sessions, address);
+    if (request.sink) checkCountedRange(sessions.connection(address), request);
+    const step = await this.parts.step(address, request, signal);
+    this.readAt = Date.now();
+    if (request.follow) for (const hit of step.hits) this.arrivals.set(hit, this.readAt);
+    if (step.origin) this.origins.set(address, step.origin);
+    return step;
+  }
+}
