@@ -10,6 +10,7 @@ import { HexView } from "./documents/hex-view";
 import { DocumentLanguages } from "./documents/languages";
 import { DocumentLenses } from "./documents/lenses";
 import { PartStatus } from "./documents/part-links";
+import { ProfileStatus } from "./documents/profile-status";
 import { Saving } from "./documents/saving";
 import { timeHints } from "./documents/time-hints";
 import type { EditRunner } from "./edits/edit-runner";
@@ -29,6 +30,7 @@ export function registerDocuments(services: Services, editor: EditRunner, report
   return [
     following,
     new AgeStatus(documents, following),
+    new ProfileStatus(profiles),
     partStatus,
     lenses,
     headers,

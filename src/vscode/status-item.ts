@@ -7,6 +7,8 @@ import { SECTION } from "./settings";
 interface StatusContent extends Pick<StatusBarItem, "text" | "command"> {
   readonly tooltip: string;
   readonly accessibilityInformation?: StatusBarItem["accessibilityInformation"];
+  /** The ID of a theme color for the text. */
+  readonly color?: string;
   readonly hasWarningColor?: boolean;
 }
 
@@ -25,7 +27,8 @@ export class StatusItem implements Disposable {
     this.content = content;
     const { text, tooltip, command, accessibilityInformation, hasWarningColor } = content;
     const backgroundColor = hasWarningColor ? new ThemeColor("statusBarItem.warningBackground") : undefined;
-    Object.assign(this.item, { text, tooltip, command, accessibilityInformation, backgroundColor }).show();
+    const color = content.color && new ThemeColor(content.color);
+    Object.assign(this.item, { text, tooltip, command, accessibilityInformation, color, backgroundColor }).show();
   }
 
   hide(): void {

@@ -30,7 +30,6 @@ export function buildHeading(plan: ShownPlan | undefined, write: TableWriter): H
   const leftOut = sumCounts(listDifferences(plan.planned).filter(({ group }) => group.isLeftOut));
   return {
     ...named,
-    badge: [...new Set(parts.map(({ part }) => part.places[0].profile))].join(", "),
     facts: [
       write.fact(checkpoint.isUndo ? text("Undo copy of {0}", savedAt) : text("Checkpoint of {0}", savedAt), { title }),
       ...(leftOut ? [write.fact(text("{0} left out", count(leftOut)), { tone: "muted" })] : []),

@@ -34,6 +34,10 @@ export class PlanPanel implements PanelKind<ShownPlan> {
     this.changed.fire();
   }
 
+  listProfiles(): readonly string[] {
+    return this.state.snapshot?.planned.parts.map(({ part }) => part.places[0].profile) ?? [];
+  }
+
   frame(reader: LocaleContext, _: unknown, plan = this.state.snapshot, choices?: Choices): FrameParts {
     const write = new TableWriter(reader);
     const column: TableWriter["column"] = (id, label, parts) => write.column(id, label, { ...parts, sortable: false });

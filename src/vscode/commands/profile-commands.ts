@@ -100,6 +100,7 @@ export function profileCommands(
     },
     dismissOffer: async () => (await offer.load()).dismiss(),
     copyPortsLine: (line: string) => copy(line, l10n.t("Copied: {0}", line)),
+    switchDocumentProfile: async () => (await import("./switch-document-profile")).switchDocumentProfile(services),
     editProfile: onProfile(async ({ id }) => (await setup()).editProfile(id)),
     fillIn: async (document: Uri, field: string, suggestion?: string) =>
       (await setup()).changeField(addressOfUri(document), field, suggestion),

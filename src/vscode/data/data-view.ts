@@ -12,20 +12,25 @@ import type { Observer } from "../../observer/observer";
 import type { OpenedTable } from "../../observer/tables/open-table";
 import { rulePath, textRuleAt } from "../../observer/tables/table-rule";
 import { chainWith, isDirectory } from "../../observer/tables/text-choices";
-import type { ToData } from "../../webview/data/protocol";
+import { pickFilter } from "../../webview/data/filter";
+import type { CarriedView, ToData } from "../../webview/data/protocol";
 import { findEverywhere } from "../command-kit/find-everywhere";
 import { listenToPage } from "../command-kit/open-pages";
 import { rememberFormat } from "../decoding/remember-format";
 import { deliverRows } from "../deliver-rows";
 import { reader } from "../localize";
 import { askMapping, copy, report } from "../notifications";
+import { buildSwitchChip } from "../profiles/profile-chip";
 import { saveTable } from "../save-table";
 import type { Services } from "../services";
 import { addressOfUri } from "../uris";
+import { takeView, trackTable } from "./carried-views";
 import { chooseForm } from "./choose-form";
 import { chooseOption } from "./choose-option";
 import { DataConversation } from "./conversation";
 import type { ChooseRows } from "./data-query";
+import { readMessage } from "./messages";
+import { switchTableProfile } from "./profile-switch";
 import { fileName, openTableAt } from "./sources";
 
 /** The schema of a data file as its author wrote it, or one line per column. */
@@ -52,17 +57,29 @@ export function showDataFile(uri: Uri, panel: WebviewPanel, services: Services):
     uri.scheme === SCHEME
       ? text("Use “Open as Hex” in this tab's menu to see its bytes.")
       : text("Open it as text or as bytes with “Reopen Editor With…”.");
-  const view = new DataFileView(uri, services, (message) => void webview.postMessage(message), otherwise);
+  const post = (message: ToData) => void webview.postMessage(message);
+  const table = new DataFileView(uri, services, post, otherwise);
+  const showProfile = () => {
+    if (uri.scheme === SCHEME) post({ type: "profile", profile: buildSwitchChip(services.profiles, uri.authority) });
+  };
+  const receive = (value: unknown) => {
+    const message = readMessage(value);
+    if (message?.type === "ready") showProfile();
+    if (message?.type !== "switchProfile") return table.receive(value);
+    const view = table.view && { ...table.view, showsSchema: message.showsSchema };
+    switchTableProfile(services, uri, panel.viewType, view).catch((error: unknown) => report(error, services.log));
+  };
   const showWantedRow = () => {
     const index = panel.visible ? services.wantedRows.take(uri) : undefined;
-    if (index !== undefined) view.showRow(index);
+    if (index !== undefined) table.showRow(index);
   };
   showWantedRow();
   const subscriptions = [
     { dispose: services.wantedRows.onDidChange(showWantedRow) },
     panel.onDidChangeViewState(showWantedRow),
-    listenToPage(panel, (message) => view.receive(message)),
-    view,
+    listenToPage(panel, receive),
+    { dispose: services.profiles.onDidChange(showProfile) },
+    table,
   ];
   panel.onDidDispose(() => {
     for (const one of subscriptions) one.dispose();
@@ -71,22 +88,27 @@ export function showDataFile(uri: Uri, panel: WebviewPanel, services: Services):
 
 /** The table of a file or directory, for the grid of an editor or of a page. */
 export class DataFileView {
+  /** The current filter and count. Undefined until the table has its columns. */
+  view: CarriedView | undefined;
   private readonly conversation: DataConversation;
   private readonly subscriptions: readonly Disposable[];
   private opened: OpenedTable | undefined;
 
   /** @param otherwise the advice if it is no table */
   constructor(
-    private readonly uri: Uri,
+    readonly uri: Uri,
     private readonly services: Services,
-    post: (message: ToData) => void,
+    private readonly post: (message: ToData) => void,
     otherwise: Text,
   ) {
     this.conversation = new DataConversation({
       title: fileName(uri),
       otherwise,
       reader,
-      post,
+      post: (message) => {
+        post(message);
+        if (message.type === "frame") this.beginView();
+      },
       open: (signal, chosen) => this.open(signal, chosen),
       chooseOption,
       chooseForm,
@@ -106,6 +128,7 @@ export class DataFileView {
     const writtenRules = () => JSON.stringify(services.profiles.rulesFor(uri.authority));
     let rules = writtenRules();
     this.subscriptions = [
+      trackTable(this),
       services.documents.onDidChangeFile((events) => {
         if (events.some((event) => event.uri.toString() === uri.toString())) this.readAgain();
       }),
@@ -120,8 +143,15 @@ export class DataFileView {
     ];
   }
 
-  receive(message: unknown): void {
-    this.conversation.receive(message);
+  receive(value: unknown): void {
+    const message = readMessage(value);
+    if (message?.type === "search" || message?.type === "count")
+      this.view = { filter: pickFilter(message), count: message.count };
+    this.conversation.receive(value);
+  }
+
+  showView(view: CarriedView): void {
+    this.post({ type: "view", view });
   }
 
   showRow(index: number): void {
@@ -136,6 +166,12 @@ export class DataFileView {
 
   readAgain(): void {
     this.conversation.receive({ type: "retry" });
+  }
+
+  private beginView(): void {
+    this.view ??= { filter: { text: "" } };
+    const carried = takeView(this.uri);
+    if (carried) this.showView(carried);
   }
 
   private async open(signal: AbortSignal, chosen?: string): Promise<Table> {

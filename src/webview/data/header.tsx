@@ -18,7 +18,8 @@ export function Header({ model, state, frame }: TableProps) {
   const tab = state.side?.kind === "schema" ? "schema" : "rows";
   return (
     <PageHeader
-      heading={buildHeading({ state, frame })}
+      heading={{ ...buildHeading({ state, frame }), profiles: state.profile && [state.profile] }}
+      onAction={() => model.send({ type: "switchProfile", showsSchema: tab === "schema" })}
       tabs={{
         all: [
           { id: "rows", label: words.rowsTab },
@@ -149,10 +150,8 @@ interface SearchBoxProps extends Pick<TableProps, "model"> {
 function SearchBox({ model, sought, meaning, words }: SearchBoxProps) {
   const [text, setText] = useState(sought ?? "");
   const timer = useRef<ReturnType<typeof setTimeout> | undefined>(undefined);
-  // The search may have been ended somewhere else.
-  useLayoutEffect(() => {
-    if (sought === undefined) setText("");
-  }, [sought]);
+  // The search may have been ended or replaced somewhere else.
+  useLayoutEffect(() => setText(sought ?? ""), [sought]);
   const search = (now: string, isTyping: boolean) => {
     setText(now);
     clearTimeout(timer.current);

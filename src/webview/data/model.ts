@@ -1,4 +1,5 @@
 import { type CountChoices, countKey } from "../shared/count";
+import type { ProfileChip } from "../shared/heading";
 import { type DataFilter, hasFilter, isSameFilter, pickFilter } from "./filter";
 import { cellText } from "./layout";
 import {
@@ -28,6 +29,7 @@ export interface Area {
 /** The state of the view. Immutable except for the rows; `version` counts their changes. */
 export interface DataState {
   readonly frame?: DataFrame;
+  readonly profile?: ProfileChip;
   /** number of rows that have been read */
   readonly known: number;
   /** true if `known` is the number of all rows */
@@ -82,6 +84,13 @@ export class DataModel {
     switch (message.type) {
       case "frame":
         this.begin(message.frame);
+        break;
+      case "profile":
+        this.set({ profile: message.profile });
+        break;
+      case "view":
+        this.query(message.view.filter, undefined, { counting: message.view.count });
+        this.show(message.view.showsSchema ? { kind: "schema" } : undefined);
         break;
       case "columns":
         if (this.state.frame) this.set({ frame: { ...this.state.frame, columns: message.columns } });

@@ -4,6 +4,7 @@
  */
 
 import type { CountChoices, GroupsView } from "../shared/count";
+import type { ProfileChip } from "../shared/heading";
 import type { DataFilter } from "./filter";
 import type { DataWords } from "./words";
 
@@ -82,7 +83,17 @@ export interface Problem {
   readonly map?: string;
 }
 
+/** What a table takes along to another profile. A sort stays behind, since it names its column by position. */
+export interface CarriedView {
+  readonly filter: DataFilter;
+  readonly count?: CountChoices;
+  readonly showsSchema?: boolean;
+}
+
 export type ToData =
+  /** Only the file of a server has a profile. */
+  | { readonly type: "profile"; readonly profile: ProfileChip }
+  | { readonly type: "view"; readonly view: CarriedView }
   | { readonly type: "frame"; readonly frame: DataFrame }
   /** the table has more columns than before, since JSON lines may add some */
   | { readonly type: "columns"; readonly columns: readonly DataColumn[] }
@@ -160,6 +171,7 @@ export type FromData =
   | { readonly type: "ready"; readonly chosen?: string }
   /** asks the user for another value of a `DataOption` */
   | { readonly type: "option"; readonly name: string }
+  | { readonly type: "switchProfile"; readonly showsSchema: boolean }
   | { readonly type: "remember" }
   | { readonly type: "retry" }
   | { readonly type: "map" }

@@ -29,6 +29,8 @@ export interface Heading {
   readonly icon: string;
   /** What the subject is, or where: "Topic", "List". */
   readonly badge?: string;
+  /** The profiles whose data it shows. The frame adds them, so a page does not. */
+  readonly profiles?: readonly ProfileChip[];
   /** Up to five, the most important first. */
   readonly facts: readonly Fact[];
   /** An arrow beside the name, which chooses another subject. */
@@ -38,6 +40,20 @@ export interface Heading {
   readonly buttons?: readonly Action[];
   /** The first entries of the “…” menu. */
   readonly menu?: readonly Action[];
+}
+
+/** The action that a click on a profile's chip sends. */
+export const SWITCH_PROFILE = "switchProfile";
+
+export interface ProfileChip {
+  readonly name: string;
+  /** "read-only", or "production · editable". */
+  readonly access: string;
+  /** The name of a chart color of the theme. */
+  readonly color?: string;
+  readonly isProduction?: boolean;
+  /** The tooltip of a chip that can be clicked. */
+  readonly switchLabel?: string;
 }
 
 /** A short phrase around an emphasized value: "Kept for **7 days**". */

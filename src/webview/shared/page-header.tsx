@@ -1,8 +1,9 @@
 import { type ComponentChildren, Fragment } from "preact";
 import { ActionButton, IconButton } from "./controls";
-import type { Action, Fact, Heading, Tabs } from "./heading";
+import { type Action, type Fact, type Heading, SWITCH_PROFILE, type Tabs } from "./heading";
 import { Icon } from "./icons";
 import { type MenuItem, MoreButton } from "./menu";
+import { ProfileBadge } from "./profile-chip";
 import { visibleText } from "./text";
 import "./path.css";
 
@@ -20,7 +21,7 @@ interface PageHeaderProps {
 
 /** The top of every page: its name and buttons, its facts, and its tabs. */
 export function PageHeader({ heading, tabs, more, children, drawTime, onAction, onTab }: PageHeaderProps) {
-  const { name, parents, icon, badge, facts, switcher, primary, buttons = [], menu = [] } = heading;
+  const { name, parents, icon, badge, profiles, facts, switcher, primary, buttons = [], menu = [] } = heading;
   const drawIcon = ({ id, icon = "chevron-down", label }: Action) => (
     <IconButton key={id} icon={icon} label={label} onPress={() => onAction?.(id)} />
   );
@@ -46,6 +47,9 @@ export function PageHeader({ heading, tabs, more, children, drawTime, onAction, 
         </h1>
         {switcher ? drawIcon(switcher) : null}
         {badge ? <span class="heading-badge text">{visibleText(badge)}</span> : null}
+        {profiles?.map((chip) => (
+          <ProfileBadge key={chip.name} chip={chip} onSwitch={() => onAction?.(SWITCH_PROFILE)} />
+        ))}
       </div>
       <div class="heading-buttons">
         {children}

@@ -35,6 +35,8 @@ export interface PageKind<S> {
   readonly perProfile?: boolean;
   /** true: there is one panel, which names no subject and opens beside the active text editor */
   readonly perWindow?: boolean;
+  /** The IDs of the profiles that a panel of the whole window shows. Any other panel shows that of its address. */
+  listProfiles?(): readonly string[];
   /** Whether a live search at this address burdens the server, so that showing or restoring its tab must not start it. */
   needsRequest?(address: Address): boolean;
   /** Whether a new or restored tab reads once, and polls only after the user has resumed it. */

@@ -8,7 +8,7 @@ import type { Choices, Frame, Status, ToPanel } from "../../../webview/panel/pro
 import { OPEN_RULE } from "../../../webview/panel/protocol/sections";
 import type { CellAction, CellEdit } from "../../../webview/panel/protocol/table";
 import { buildQuery, EVERYTHING } from "../../../webview/panel/search/choices";
-import type { Action } from "../../../webview/shared/heading";
+import { type Action, type ProfileChip, SWITCH_PROFILE } from "../../../webview/shared/heading";
 import { OFFER_MAPPING, OPEN_LINK, readMappingRow, writeFailureLink, writeMappingLink } from "./failure-link";
 import { FieldColumns } from "./field-columns";
 import type { KeptFields } from "./kept-fields";
@@ -24,6 +24,9 @@ interface PanelHost {
   readonly title: string;
   /** Called after the choices or the snapshot have changed. @param scope see `PanelKind.scopeOf` */
   updateTitle?(choices: Choices, scope: Address | undefined): void;
+  listChips?(): readonly ProfileChip[];
+  /** Asks for another profile, and opens the page there. */
+  switchProfile?(choices: Choices): Promise<void>;
   readonly intervalMs: number;
   readonly keptFields?: KeptFields;
   /** Gives the page the focus if its tab is still the active one. VS Code does not do that after a dialog. */
@@ -269,12 +272,18 @@ export class PanelController<S> {
     const linked = action === OPEN_LINK && parseAddress(row);
     if (linked) this.host.attempt(() => this.host.openDocument(linked));
     else if (action === OFFER_MAPPING) this.host.attempt(() => this.offerMapping(row));
+    else if (action === SWITCH_PROFILE) this.host.attempt(() => this.switchProfile());
     else if (action === OPEN_RULE) this.host.attempt(() => this.host.openRule(row));
     else
       this.host.attempt(async () => {
         await this.kind.act(action, row, this.connection, snapshot, this.view().reader);
         if (this.kind.editActions?.includes(action)) this.host.refocus?.();
       });
+  }
+
+  /** The tab is passed on even if the page has chosen it, since the other page might choose another. */
+  private async switchProfile(): Promise<void> {
+    await this.host.switchProfile?.({ ...this.choices, tab: this.frame?.tabs?.selected });
   }
 
   private async offerMapping(row: string): Promise<void> {
@@ -360,7 +369,13 @@ export class PanelController<S> {
     return [...new Set([...this.visibleRows, ...(open === undefined ? [] : [open])])];
   }
 
-  updateTitle(): void {
+  /** Shows the current name, color and access of the profile, also on a page that is paused. */
+  updateProfile(): void {
+    this.updateTitle();
+    this.rewriteTable();
+  }
+
+  private updateTitle(): void {
     const { snapshot } = this.state;
     const scope = snapshot === undefined ? undefined : this.page.scopeOf?.(snapshot, this.connection);
     this.host.updateTitle?.(this.choices, scope);
@@ -385,7 +400,9 @@ export class PanelController<S> {
     );
     const words = { ...panelWords(reader, noRows), ...(filterLabel && { filter: filterLabel }) };
     const offered = intervals(reader, this.choices.intervalMs);
-    return { title: this.host.title, ...parts, intervals: offered, words, locale: reader.locale };
+    const profiles = this.host.listChips?.();
+    const heading = { ...parts.heading, ...(profiles && { profiles }) };
+    return { title: this.host.title, ...parts, heading, intervals: offered, words, locale: reader.locale };
   }
 
   private changedFrame(): { readonly frame?: Frame } {

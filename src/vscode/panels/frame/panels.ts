@@ -6,8 +6,11 @@ import type { Choices } from "../../../webview/panel/protocol/messages";
 import { EVERYTHING } from "../../../webview/panel/search/choices";
 import { copyText } from "../../command-kit/copy-value";
 import { findEverywhere } from "../../command-kit/find-everywhere";
+import { pickCounterpart } from "../../command-kit/pick-counterpart";
+import { carryView, findView } from "../../data/carried-views";
 import { localize, reader } from "../../localize";
 import { askMapping } from "../../notifications";
+import { buildChip, buildSwitchChip } from "../../profiles/profile-chip";
 import { SECTION } from "../../settings";
 import { openDocument, toUri } from "../../uris";
 import { WEBVIEW_OPTIONS } from "../../webview-html";
@@ -19,6 +22,7 @@ import { openRule } from "./open-rule";
 import { PanelController } from "./panel-controller";
 import { getPreviewSuffix, PanelTab, type TabPort } from "./panel-tab";
 import { isSharedTab, type Preview } from "./preview";
+import { carryChoices } from "./tabs/carry-choices";
 import type { AnyKind, TabbedKind } from "./tabs/select-tab";
 import { withGrid } from "./tabs/with-grid";
 import { deliverTable } from "./values/deliver-table";
@@ -50,7 +54,7 @@ export class Panels<S> implements Disposable {
     private readonly preview?: Preview,
   ) {
     this.stopListening = context.services.profiles.onDidChange(() => {
-      for (const { conversation } of this.open.values()) conversation.updateTitle();
+      for (const { conversation } of this.open.values()) conversation.updateProfile();
     });
   }
 
@@ -84,12 +88,35 @@ export class Panels<S> implements Disposable {
     if (!preserveFocus || !tab.panel.visible) tab.panel.reveal(undefined, preserveFocus);
   }
 
+  /** Opens a page in another profile. It gets a tab of its own, so that the two can be compared. */
+  private async switchProfile(from: Address, chosen: Choices): Promise<void> {
+    const { services } = this.context;
+    const to = await pickCounterpart(services, from);
+    const profile = to && services.profiles.byId(to.profile);
+    if (!to || !profile) return;
+    const needsRequest = this.kind.needsRequest?.(to) ?? false;
+    const choices = carryChoices(chosen, {
+      from: { address: from, profile: services.profiles.byId(from.profile) },
+      to: { address: to, profile },
+      needsRequest,
+    });
+    if (this.createGrid) carryView(findView(toUri(from)), toUri(to));
+    const { filter, facets, search, tab, view } = choices;
+    if (!this.open.has(formatAddress(to))) this.take(this.openTab(to, choices, false), to, choices);
+    // Another search would stop a profiler that is running there.
+    else this.show(to, needsRequest ? {} : { filter, facets, search, tab, view });
+  }
+
   private rootOf({ profile, connection, path }: Address): Address {
     const { perAddress, perProfile } = this.kind;
     return { profile, connection: perProfile ? "" : connection, path: perAddress ? path : [] };
   }
 
   private create(root: Address, wanted: InitialChoices, preserveFocus: boolean, isPreview = false): OpenPanel<S> {
+    return this.take(this.openTab(root, wanted, preserveFocus, isPreview), root);
+  }
+
+  private openTab(root: Address, wanted: InitialChoices, preserveFocus: boolean, isPreview = false): PanelTab {
     const dormant = isPreview
       ? listTabs().filter((tab) => isSharedTab(tab) && tab.label.endsWith(getPreviewSuffix()))
       : this.dormantTabs(root);
@@ -107,7 +134,7 @@ export class Panels<S> implements Disposable {
     // The label of a tab that was kept a moment ago may still be that of a preview.
     const isStale = isPreview && this.preview?.hasHadTab;
     if (dormant.length === 1 && !isStale) void window.tabGroups.close(dormant, true);
-    return this.take(this.createTab(webview, isPreview), root);
+    return this.createTab(webview, isPreview);
   }
 
   private createTab(webview: WebviewPanel, isPreview: boolean): PanelTab {
@@ -214,6 +241,11 @@ export class Panels<S> implements Disposable {
           title = this.title(scope, choices, true);
           port.setTitle(this.title(scope, choices));
         },
+        listChips: () =>
+          this.kind.listProfiles
+            ? [...new Set(this.kind.listProfiles())].map((id) => buildChip(services.profiles, id))
+            : [buildSwitchChip(services.profiles, connection.profile)],
+        switchProfile: (choices) => this.switchProfile(connection, choices),
         intervalMs: this.intervalMs(),
         keptFields: new KeptFields(extension.workspaceState, `${this.kind.id} ${formatAddress(connection)}`),
         post: port.post,

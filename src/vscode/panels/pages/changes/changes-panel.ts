@@ -1,4 +1,4 @@
-import type { Address } from "../../../../core/address";
+import { type Address, parseAddress } from "../../../../core/address";
 import { Listeners } from "../../../../core/collections/listeners";
 import { Failure } from "../../../../core/failure";
 import { type LocaleContext, type Text, text } from "../../../../core/text";
@@ -98,6 +98,11 @@ export class ChangesPanel<M extends ShownMark> implements PanelKind<MarkState<M>
   /** Draws the page again after its context has changed. */
   update(): void {
     this.changed.fire();
+  }
+
+  listProfiles(): readonly string[] {
+    const kept = this.host.getContext().kept?.places.flatMap((place) => parseAddress(place) ?? []);
+    return (this.host.current.state.mark?.places ?? kept ?? []).map(({ profile }) => profile);
   }
 
   frame(

@@ -16,7 +16,6 @@ const COUNTS: readonly { readonly level?: HealthState; readonly tone?: Tone; for
 export const healthHeading = (write: TableWriter, connections: readonly ConnectionHealth[] = []): Heading => ({
   name: write.say(text("Cluster Health")),
   icon: "heart",
-  ...(connections[0] && { badge: connections[0].connection.profile.name }),
   facts: COUNTS.flatMap(({ level, tone, format }) => {
     const { length } = connections.filter(({ health }) => health?.level === level);
     return length ? write.fact(format(count(length)), { tone }) : [];

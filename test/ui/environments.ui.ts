@@ -1,0 +1,159 @@
+// @needs own:redis hdfs @window:mixed
+
+import { assertAccessible } from "../workbench/accessibility";
+import assert from "node:assert/strict";
+import type { Redis } from "ioredis";
+import { servers } from "../../dev/servers/shared";
+import { eventually } from "../support/eventually";
+import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
+import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
+import { SearchPanel } from "./search-panel";
+
+const PROFILES = "clusterObserver.profiles";
+
+describe("the profile of a page", () => {
+  const running: OwnServer[] = [];
+  let local: Redis;
+  let staging: Redis;
+  let workbench: SharedWorkbench;
+  let panel: SearchPanel;
+
+  function listProfiles(changed: object = {}) {
+    const hdfs = { system: "hdfs", url: servers().hdfs.url, user: "hadoop" };
+    const [first, second] = running.map(({ url }) => ({ system: "redis", url }));
+    return [
+      { name: "local", color: "green", access: "edit", connections: [first, hdfs] },
+      { name: "files", connections: [hdfs] },
+      { name: "staging", color: "orange", connections: [{ ...second, name: "cache" }, hdfs], ...changed },
+    ];
+  }
+
+  async function startRedis(name: string): Promise<Redis> {
+    const server = await ownServer([], `environments-${name}`);
+    running.push(server);
+    const client = writer(server);
+    await client.hset("cart", { owner: `owner in ${name}`, total: 7 });
+    await client.set("note", `note in ${name}`);
+    return client;
+  }
+
+  before(async () => {
+    [local, staging] = [await startRedis("local"), await startRedis("staging")];
+    await local.hset("draft", { owner: "nobody" });
+    workbench = await useSharedWindow({ settings: { [PROFILES]: listProfiles() } });
+    panel = new SearchPanel(workbench);
+  });
+
+  afterEach(screenshotOnFailure(() => workbench));
+
+  after(async () => {
+    await workbench?.close();
+    for (const client of [local, staging]) client?.disconnect();
+    for (const server of running) await server.stop();
+  });
+
+  const chip = (name: string) => panel.frame.locator(".profile-chip", { hasText: name });
+  const hasChip = (name: string) => eventually(name, () => chip(name).count(), Boolean);
+  async function open(path: string): Promise<void> {
+    await workbench.runCommand("View: Close All Editors");
+    await workbench.runCommand("Cluster Observer: Go to Address…");
+    await workbench.quickInput.asks("Go to Address");
+    await workbench.quickInput.answer(`cluster://local/${path}`);
+  }
+  async function switchTo(label: string): Promise<void> {
+    await chip("local editable").click();
+    await workbench.quickInput.pick(label);
+  }
+
+  it("leads to the same key and filter in a profile that names its Redis otherwise", async () => {
+    await open("redis/0/cart");
+    await panel.has("both fields", (rows) => rows.length === 2);
+    await panel.frame.locator(".toolbar .filter input").fill("owner");
+    await chip("local editable").click();
+    await workbench.quickInput.says("Has no Redis connection.");
+    await workbench.quickInput.pick("staging › cache");
+    await panel.has("the other owner", (rows) => rows.length === 1 && `${rows}`.includes("owner in staging"));
+    await hasChip("staging read-only");
+  });
+
+  it("survives a reload, and follows the settings", async () => {
+    await workbench.reload();
+    await panel.has("the other owner", (rows) => rows.length === 1 && `${rows}`.includes("owner in staging"));
+    await workbench.setUserSetting(PROFILES, listProfiles({ color: "red", production: true }));
+    await hasChip("staging production · read-only");
+    assert.equal(await chip("staging").getAttribute("data-color"), "red");
+    await workbench.picture("profile-production");
+    await workbench.setUserSetting(PROFILES, listProfiles().slice(0, 1));
+    await hasChip("staging no such profile");
+  });
+
+  it("offers to add a profile if it is the only one", async () => {
+    await open("redis/0/draft");
+    await chip("local").click();
+    await workbench.quickInput.says("Add Profile…");
+    assert.deepEqual(await workbench.quickInput.choices(), ["Add Profile…", "Edit Profile…"]);
+    await workbench.quickInput.cancel();
+    await workbench.setUserSetting(PROFILES, listProfiles());
+  });
+
+  it("says that a key is missing there", async () => {
+    await open("redis/0/draft");
+    await switchTo("staging › cache");
+    await workbench.dismiss("db0/draft was not found in the profile “staging”.");
+    await hasChip("local editable");
+  });
+
+  it("opens a key that has another type there as that type", async () => {
+    await staging.set("draft", "a string in staging");
+    await switchTo("staging › cache");
+    await workbench.editorText("a string in staging");
+  });
+
+  it("is in the status bar for a document", async () => {
+    await open("redis/0/note");
+    await workbench.editorText("note in local");
+    await workbench.page.locator(".statusbar-item", { hasText: "local · editable" }).click();
+    await workbench.quickInput.pick("staging › cache");
+    await workbench.editorText("note in staging");
+    await workbench.picture("profile-document");
+  });
+
+  it("takes the filter of a data file along", async () => {
+    await open("hdfs/data/shop/warehouse/customers.parquet");
+    const box = () => panel.frame.locator(".toolbar .filter input");
+    await box().fill("C-2001");
+    await box().press("Enter");
+    await switchTo("staging");
+    await hasChip("staging read-only");
+    await eventually("the filter", async () => (await box().inputValue()) === "C-2001");
+    await panel.frame.locator(".data-cell", { hasText: "C-2001" }).waitFor();
+    await assertAccessible(panel.frame);
+    await workbench.picture("profile-table");
+  });
+
+  it("keeps the tab of a directory, and the filter of its rows", async () => {
+    await open("hdfs/data/shop/warehouse/orders");
+    await panel.frame.getByRole("tab", { name: /^Rows/ }).click();
+    const box = () => panel.frame.getByRole("textbox", { name: /^Search All Rows/ });
+    await box().fill("2026-08");
+    await box().press("Enter");
+    await switchTo("staging");
+    await hasChip("staging read-only");
+    await eventually("the filter", async () => (await box().inputValue()) === "2026-08");
+    await workbench.runCommand("View: Move Editor into Right Group");
+    await workbench.picture("profile-narrow");
+  });
+
+  it("starts no profiler in the other profile", async () => {
+    await workbench.runCommand("View: Close All Editors");
+    await workbench.runCommand("Redis: Open Profiler", "local");
+    await workbench.dialog("Start Profiler");
+    await eventually("the profiler", async () => /cmdstat_monitor/.test(await local.info("commandstats")));
+    await switchTo("staging › cache");
+    await hasChip("staging read-only");
+    assert.equal(await panel.button("Live").getAttribute("aria-pressed"), "false");
+    await workbench.picture("profile-profiler");
+    assert.doesNotMatch(await staging.info("commandstats"), /cmdstat_monitor/);
+  });
+});
