@@ -17,6 +17,11 @@ export interface Source {
   readonly section?: string;
   /** the section, if it is a profile of Spring or Quarkus */
   readonly profile?: string;
+  /**
+   * What the project's own settings say about it; absent if only its name gives a hint. A profile or file that is not
+   * chosen is `inactive`, and a variable that another file replaces is `overridden`. Both are listed, but not preselected.
+   */
+  readonly use?: "active" | "inactive" | "overridden";
   /** Present if the section defines the server, and absent if it configures a client. */
   readonly container?: Container;
 }

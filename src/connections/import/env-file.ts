@@ -1,10 +1,13 @@
-import { basename, dirname, join } from "node:path";
+import { dirname } from "node:path";
+import { same } from "../../core/collections/same";
+import type { FoundConnection } from "../../core/contract/found-connection";
 import { REDIS_OPTIONS } from "./build-connection";
 import type { ImportContext, Properties } from "./context";
 import { fromGroup, type Group } from "./env-group";
-import { loadVariables } from "./env-variables";
+import { findLayers } from "./env-layers";
+import { loadLayers, loadVariables } from "./env-variables";
 import { findKnown, hasWebInterface, KNOWN, type SystemId } from "./known-systems";
-import { CLIENT_VARIANTS, isTemplate, parseVariant } from "./origin";
+import { isTemplate } from "./origin";
 import { SPRING_CLIENTS } from "./spring/clients";
 import { SpringConfig } from "./spring/config";
 
@@ -16,28 +19,46 @@ const OTHER_SERVICE =
 /** A list of `host:port`, which a mapping of ports or an image with its tag is not. */
 const HOSTS = /^(?:(?!\d+:|0\.0\.0\.0:)[\w.-]+:\d{4,5},? *)+$/;
 
+/** Imports the servers that a file names or changes, with what they inherit from the layers below it. */
 export async function importEnvFile(file: string, context: ImportContext): Promise<void> {
-  const variables = await loadVariables(file, context);
-  // A template is expected to have placeholders.
-  const options = { isGuess: isTemplate(file) };
-  for (const { system, group } of [...findGroups(variables), ...(await findMovedGroups(file, variables, context))])
-    await context.section({ file, section: group.name }, () => [fromGroup(context, system, group)], options);
-  const config = new SpringConfig([normalize(variables)], dirname(file), context.env);
-  for (const read of SPRING_CLIENTS) await context.section({ file }, () => read(config, context), options);
+  const { files, isDefault } = await findLayers(file, context);
+  const loadReaders = async (count: number) =>
+    listReaders(await loadLayers(files.slice(0, count), context), dirname(file), context);
+  const index = files.indexOf(file);
+  const [below, final] = [await loadReaders(index), await loadReaders(files.length)];
+  const own = normalize(await loadVariables(file, context));
+  // A .env without layers says nothing against a file beside it, such as dev.env.
+  const isActive = isDefault && (await loadLayers(files.slice(1), context)).size > 0;
+  for (const [key, read] of await loadReaders(index + 1)) {
+    const section = typeof key === "string" ? key : undefined;
+    if (!(section && own.has(section)) && isSameResult(read, below.get(key))) continue;
+    const use = !isSameResult(read, final.get(key)) ? "overridden" : isActive ? "active" : undefined;
+    // A template is expected to have placeholders, and a later layer may fill in those of this one.
+    await context.section({ file, section, use }, read, { isGuess: isTemplate(file) || use === "overridden" });
+  }
 }
 
-/** The servers of `.env` for which a file such as `.env.local` sets only another port. */
-async function findMovedGroups(file: string, variables: Properties, context: ImportContext): Promise<FoundGroup[]> {
-  const [, ...words] = basename(file).split(".");
-  if (words[0] !== "env" || isTemplate(file) || !CLIENT_VARIANTS.includes(parseVariant(file))) return [];
-  const inherited: [string, string][] = [];
-  for (let length = 1; length < words.length; length++)
-    for (const entry of await loadVariables(join(dirname(file), `.${words.slice(0, length).join(".")}`), context))
-      inherited.push(entry);
-  const own = normalize(variables);
-  return [...findGroups(new Map([...inherited, ...variables]))].filter(
-    ({ group: { name, prefix } }) => !own.has(name) && own.has(`${prefix}PORT`) && /HOST(NAME)?$/.test(name),
-  );
+type Reader = () => readonly FoundConnection[];
+
+/** A reader for each server, by the variable with its address, or by the position of its Spring client. */
+function listReaders(variables: Properties, folder: string, context: ImportContext): Map<string | number, Reader> {
+  const readers = new Map<string | number, Reader>();
+  for (const { system, group } of findGroups(variables))
+    readers.set(group.name, () => [fromGroup(context, system, group)]);
+  const config = new SpringConfig([normalize(variables)], folder, context.env);
+  for (const [index, read] of SPRING_CLIENTS.entries()) readers.set(index, () => read(config, context));
+  return readers;
+}
+
+const isSameResult = (one: Reader, other: Reader = () => []): boolean => same(tryReader(one), tryReader(other));
+
+/** A failure is reported when the section is imported. */
+function tryReader(read: Reader): unknown {
+  try {
+    return read().map(({ values, secrets }) => ({ values, secrets }));
+  } catch {
+    return undefined;
+  }
 }
 
 /** Leaves out what is not set. Laravel writes REDIS_PASSWORD=null. */

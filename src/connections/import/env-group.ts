@@ -1,6 +1,7 @@
 import type { FoundConnection } from "../../core/contract/found-connection";
 import { fromAddress, fromSentinels, isTrue, REDIS_OPTIONS, withDetails, withPort } from "./build-connection";
 import type { Parsers, Properties } from "./context";
+import { withHdfsUser } from "./hdfs-user";
 import { BOOTSTRAP, kafkaConnection } from "./kafka-properties";
 import { KNOWN, type SystemId } from "./known-systems";
 
@@ -14,7 +15,16 @@ export interface Group {
   readonly options: readonly string[];
 }
 
-const USER = ["USERNAME", "USER", "LOGIN", "SASL_USERNAME", "DEFAULT_USER", "INITDB_ROOT_USERNAME", "API_KEY"];
+const USER = [
+  "USERNAME",
+  "USER",
+  "USER_NAME",
+  "LOGIN",
+  "SASL_USERNAME",
+  "DEFAULT_USER",
+  "INITDB_ROOT_USERNAME",
+  "API_KEY",
+];
 const PASSWORD = [
   "PASSWORD",
   "PASS",
@@ -71,7 +81,7 @@ export function fromGroup(parsers: Parsers, system: SystemId, group: Group): Fou
   const isSentinel = system === "redis" && group.prefix.endsWith("SENTINEL_");
   const read = system === "kafka" ? readKafka : isSentinel ? readSentinel : readServer;
   const found = read(parsers, reader, system);
-  return withDetails(found, { ignored: reader.unused });
+  return withDetails(withHdfsUser(found, group.variables), { ignored: reader.unused });
 }
 
 function readServer(parsers: Parsers, reader: GroupReader, system: SystemId): FoundConnection {

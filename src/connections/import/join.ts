@@ -6,7 +6,7 @@ import type { Environment } from "../profile";
 import { buildCandidate, type Candidate } from "./candidate";
 import { identifyServer, isLocal } from "./describe";
 import { hasWebInterface, type SystemId } from "./known-systems";
-import { belongsTo, knowsLogin, type Origin, stackFolder } from "./origin";
+import { belongsTo, isUnused, knowsLogin, type Origin, stackFolder } from "./origin";
 import { variablesIn } from "./references";
 
 const LOGIN_FIELDS = ["user", "password", "sasl", "authSource"];
@@ -39,7 +39,7 @@ export function joinContainers(
       return client;
     try {
       const candidate = buildCandidate(combine(client, server, login), client.system, origin, env);
-      if (isOtherLogin) return candidate;
+      if (isOtherLogin || isUnused(origin)) return candidate;
       for (const one of servers) absorbed.add(one);
       return { ...candidate, sources: [...servers.flatMap(({ sources }) => sources), origin] };
     } catch {
@@ -73,6 +73,7 @@ function findServers(
     containers.filter((one) => one.container?.names.includes(host.toLowerCase()) && belongsTo(origin, one));
   if (others.some(({ host }) => !findNamed(host).length)) return [];
   let named = keepBest(findNamed(first.host), ({ container }) => !!container?.neighbors);
+  named = keepBest(named, (one) => !isUnused(one));
   // Tests borrow the application's template.
   named = keepBest(named, ({ purpose }) => purpose !== "test" || origin.purpose === "test" || !origin.isTemplate);
   named = keepBest(named, ({ container }) => !!container?.envFiles.includes(origin.file));

@@ -1,5 +1,6 @@
 // Which of a project's servers a developer runs:
-// 1. Only the files of the likeliest purpose count, so tests and examples count only if there is nothing else.
+// 1. What the project switches off or overrides does not count. Of the rest, only the files of the likeliest purpose count,
+//    so tests and examples count only if there is nothing else.
 // 2. Compose files come first, from the outside in. An application gets each system from one of them.
 // 3. The settings of clients add the systems that no such stack has.
 import { sep } from "node:path";
@@ -7,7 +8,7 @@ import { groupBy } from "../../core/collections/group-by";
 import { type Candidate, identity } from "./candidate";
 import type { Unpublished } from "./compose/unpublished";
 import { identifyServer, isLocal, localUses } from "./describe";
-import { belongsTo, CLIENT_VARIANTS, type Origin, rankPurpose, sharesLogin, stackFolder } from "./origin";
+import { belongsTo, CLIENT_VARIANTS, isUnused, type Origin, rankPurpose, sharesLogin, stackFolder } from "./origin";
 import { isInside } from "./read-file";
 
 /** A candidate with one of its sources. */
@@ -29,9 +30,9 @@ export function chooseMainStack<P extends Problem>(
 ): { readonly candidates: readonly Candidate[]; readonly problems: readonly P[] } {
   const all = candidates.filter(isLocal).flatMap((candidate) => {
     const server = identifyServer(candidate);
-    return candidate.sources.map((origin) => ({ candidate, origin, server }));
+    return candidate.sources.filter((origin) => !isUnused(origin)).map((origin) => ({ candidate, origin, server }));
   });
-  const closed = problems.filter(({ unpublished }) => unpublished).sort(compareOrigins);
+  const closed = problems.filter(({ origin, unpublished }) => unpublished && !isUnused(origin)).sort(compareOrigins);
   const purpose = [...all, ...closed].reduce((best, { origin }) => Math.min(best, rankPurpose(origin)), Infinity);
   const counts = ({ origin }: Problem) => rankPurpose(origin) <= purpose;
   const mentions = all.filter((one) => counts(one) && one.origin.purpose !== "replaced").sort(compareOrigins);
@@ -67,13 +68,12 @@ export function chooseMainStack<P extends Problem>(
 }
 
 function rank(origin: Origin): readonly number[] {
-  const { container, variant, scope, isTemplate } = origin;
+  const { container, variant, scope, isTemplate, use } = origin;
   // Compose starts the file of the usual name, while an application's development settings override its usual ones.
   const variants = container ? ["dev", ""] : CLIENT_VARIANTS;
   const depths = [scope, stackFolder(origin)].map((folder) => folder.split(sep).length);
-  return [!container?.neighbors, isTemplate, ...depths, -variants.indexOf(variant), !!container?.isOptional].map(
-    Number,
-  );
+  const preference = use === "active" ? variants.length : variants.indexOf(variant);
+  return [!container?.neighbors, isTemplate, ...depths, -preference, !!container?.isOptional].map(Number);
 }
 
 function compareOrigins(one: { readonly origin: Origin }, other: { readonly origin: Origin }): number {

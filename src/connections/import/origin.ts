@@ -15,6 +15,8 @@ const PURPOSES = {
 type Purpose = keyof typeof PURPOSES;
 const ORDER = Object.keys(PURPOSES) as readonly Purpose[];
 
+/** These words say how an application is deployed, but not where. */
+const PLATFORM = /^(k8s|kubernetes|helm)$/;
 const TEMPLATE = /^(example|sample|template|tmpl|tpl|dist|defaults?)$/;
 const FORMAT = /^(docker|compose|override|env|application|bootstrap|appsettings|config|ya?ml|properties|json)$/;
 const DEVELOPMENT = /^(dev|develop|development|local)$/;
@@ -33,6 +35,8 @@ export interface Origin extends Source {
   /** what the name adds to the usual one: `dev` for compose.local.yml and .env.development, and empty for .env */
   readonly variant: string;
   readonly isTemplate: boolean;
+  /** The name of the deployment that it describes: `staging` for `.env.staging`, and `prod-eu` for `application-prod-eu.yml`. */
+  readonly environment?: string;
   /** for a client, the scopes of all stacks that it could belong to */
   readonly stackScopes?: readonly string[];
 }
@@ -41,6 +45,18 @@ const splitName = (name: string): readonly string[] => name.toLowerCase().match(
 const splitRealName = (file: string) => splitName(basename(file)).filter((word) => !TEMPLATE.test(word));
 
 export const isTemplate = (file: string): boolean => splitName(basename(file)).some((word) => TEMPLATE.test(word));
+
+export const isSpringFile = (file: string): boolean =>
+  /^(application|bootstrap).*\.(ya?ml|properties)$/i.test(basename(file));
+
+export const isProductionName = (name: string): boolean =>
+  splitName(name).some((word) => PURPOSES.production.test(word));
+
+/** Whether a name is that of production or staging. */
+export const isDeployment = (name: string): boolean =>
+  isProductionName(name) || splitName(name).some((word) => PURPOSES.staging.test(word));
+
+export const isUnused = ({ use }: Source): boolean => use === "inactive" || use === "overridden";
 
 /** Equal for a template and the file that is made from it. */
 export const identifyRealFile = (file: string): string => join(dirname(file), splitRealName(file).sort().join("."));
@@ -70,7 +86,9 @@ function identifySetting({ file, section = "" }: Source): string {
 export function isSameSetting(origin: Origin, other: Source): boolean {
   const folder = dirname(other.file);
   const isSameApplication = folder === dirname(origin.file) || findScope(folder, origin.scope) === origin.scope;
-  return isSameApplication && identifySetting(origin) === identifySetting(other);
+  // The active profile continues whichever one was used before.
+  const isSameProfile = origin.use === "active" && isSpringFile(origin.file) && isSpringFile(other.file);
+  return isSameApplication && (isSameProfile || identifySetting(origin) === identifySetting(other));
 }
 
 /** Whether an application takes a setting from the first source and not from the second. */
@@ -84,23 +102,48 @@ export function overrides(origin: Origin, other: Origin): boolean {
 export function locate(source: Source, root: string | undefined, realFiles: ReadonlySet<string>): Origin {
   const file = source.container?.stack ?? source.file;
   const folders = root ? relative(root, dirname(file)).split(sep) : [];
+  // The names of an active file and profile do not matter, but their folder may still be that of a test.
+  const isActive = source.use === "active";
   const words = [
     // `shop-demo` and `shop-pro` may be the application itself, but `shop-tests` is not.
     ...folders
       .map(splitName)
       .flatMap((parts) => (parts.length > 1 ? parts.filter((word) => PURPOSES.test.test(word)) : parts)),
-    ...splitRealName(file),
-    ...splitName(source.section ?? "").filter((word) => !source.container || PURPOSES.test.test(word)),
+    ...(isActive ? [] : splitRealName(file)),
+    ...splitName(isActive && source.profile ? "" : (source.section ?? "")).filter(
+      (word) => !source.container || PURPOSES.test.test(word),
+    ),
   ];
-  const isReplaced = isTemplate(file) && realFiles.has(identifyRealFile(file));
+  const isPattern = !isActive && isTemplate(file);
+  const isReplaced = isPattern && realFiles.has(identifyRealFile(file));
   const named = ORDER.findLast((purpose) => words.some((word) => PURPOSES[purpose]?.test(word)));
+  const isReal = !isPattern && (!named || named === "production" || named === "staging");
   return {
     ...source,
     purpose: isReplaced ? "replaced" : (named ?? "development"),
     scope: findScope(dirname(file), root),
-    variant: parseVariant(source.profile ?? file),
-    isTemplate: isTemplate(file),
+    variant: chooseVariant(source, file),
+    isTemplate: isPattern,
+    environment: isReal ? nameEnvironment(source.profile ?? file, folders) : undefined,
   };
+}
+
+/** Active Compose files stand for the usual one, and an active profile for that of development. */
+function chooseVariant({ use, container, profile }: Source, file: string): string {
+  if (use === "active" && container) return "";
+  return use === "active" && profile && !isDeployment(profile) ? "dev" : parseVariant(profile ?? file);
+}
+
+/** The name comes from the file or profile, or else from a folder such as `deploy/staging/`. */
+function nameEnvironment(name: string, folders: readonly string[]): string | undefined {
+  const words = splitRealName(name).filter((word) => !FORMAT.test(word) && word !== "local");
+  const isName = (word: string) => isDeployment(word) && !PLATFORM.test(word);
+  // What precedes the name is the file's subject, as in `kafka-staging.properties`, except in `pre-prod`.
+  const start = words.findIndex(isName);
+  if (start >= 0) return words.slice(/^(pre|non)$/.test(words[start - 1] ?? "") ? start - 1 : start).join("-");
+  return folders
+    .map((folder) => folder.toLowerCase())
+    .findLast((folder) => splitName(folder).length === 1 && isName(folder));
 }
 
 export const rankPurpose = ({ purpose }: Origin): number => ORDER.indexOf(purpose);
@@ -127,6 +170,7 @@ const isNearest = (server: Origin, { stackScopes = [] }: Origin): boolean =>
 
 /** Whether a password of one source also holds for the same address in another. Two stacks can publish the same port. */
 export function sharesLogin(giver: Origin, taker: Origin): boolean {
+  if (isUnused(giver) && !isUnused(taker)) return false;
   if (giver.container) return !taker.container && belongsTo(taker, giver) && isNearest(giver, taker);
   if (giver.isTemplate && !taker.isTemplate) return false;
   return taker.container

@@ -13,11 +13,12 @@ import { type Unpublished, UnpublishedFailure } from "./compose/unpublished";
 import { type ImportContext, type Parsers, type Source, skipped } from "./context";
 import { importEnvFile } from "./env-file";
 import { importHadoop } from "./hadoop";
+import { withProjectUser } from "./hdfs-user";
 import { joinContainers } from "./join";
 import { BOOTSTRAP, importKafkaProperties } from "./kafka-properties";
 import { chooseMainStack } from "./main-stack";
 import { importJsonSettings, importYamlSettings } from "./nested-settings";
-import { identifyRealFile, isTemplate, locate, type Origin, withStacks } from "./origin";
+import { identifyRealFile, isSpringFile, isTemplate, locate, type Origin, withStacks } from "./origin";
 import { readConfigFile } from "./read-file";
 import { importSpring } from "./spring/application";
 import { yamlDocuments } from "./spring/documents";
@@ -65,9 +66,8 @@ export async function scan(sets: readonly FileSet[], host: ScanHost, signal: Abo
 }
 
 function chooseImporter(file: string): Importer {
-  const name = basename(file).toLowerCase();
-  if (/^(application|bootstrap).*\.(ya?ml|properties)$/.test(name)) return importSpring;
-  return name.endsWith(".xml") ? importHadoop : importFile;
+  if (isSpringFile(file)) return importSpring;
+  return file.toLowerCase().endsWith(".xml") ? importHadoop : importFile;
 }
 
 /** A file that stands alone. Where its name does not tell the format, its content does. */
@@ -162,7 +162,7 @@ class Scan {
         const content = await getOrCreate(contents, file, () => readConfigFile(file, root));
         return content === undefined ? undefined : parse(content);
       });
-    return {
+    const context: ImportContext = {
       ...host,
       root,
       isChosen,
@@ -175,10 +175,14 @@ class Scan {
         await this.attempt(isGuess && !isChosen ? undefined : source, async () => {
           for (const found of await read()) {
             const system = host.systems.find(({ id }) => id === found.system);
-            if (system) this.candidates.push(buildCandidate(found, system, origin, host.env));
+            if (system)
+              this.candidates.push(
+                buildCandidate(await withProjectUser(found, origin, context), system, origin, host.env),
+              );
           }
         });
       },
     };
+    return context;
   }
 }

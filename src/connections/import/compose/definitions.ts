@@ -18,12 +18,19 @@ export const asList = (value: unknown): readonly unknown[] => [value ?? []].flat
 export const loadDefinitions = async (file: string, context: ImportContext): Promise<Definition> =>
   (await context.load(file, parseServices)) ?? {};
 
-/** The entries of a file's `include`, each a file with its overrides. */
-export const loadIncludes = async (file: string, context: ImportContext): Promise<readonly (readonly string[])[]> =>
+/** The services of files that override each other. */
+export async function loadMerged(files: readonly string[], context: ImportContext): Promise<Definition> {
+  let merged: Definition = {};
+  for (const file of files) merged = merge(merged, await loadDefinitions(file, context));
+  return merged;
+}
+
+/** The entries of a file's `include`, in their long form. */
+export const loadIncludes = async (file: string, context: ImportContext): Promise<readonly Definition[]> =>
   (await context.load(file, (content) =>
-    (/^include:/m.test(content) ? parseYaml(content, markReplacements) : [])
+    (/^["']?include["']? *:/m.test(content) ? parseYaml(content, markReplacements) : [])
       .flatMap((document) => asList(asRecord(document).include))
-      .map((entry) => asList(asRecord(entry).path ?? entry).filter((path) => typeof path === "string")),
+      .map((entry) => (isRecord(entry) ? entry : { path: entry })),
   )) ?? [];
 
 /** A top-level key that Compose would reject, such as the `steps` beside the services of a CI job. */

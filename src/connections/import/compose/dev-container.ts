@@ -2,7 +2,7 @@ import { basename, dirname, resolve } from "node:path";
 import type { ImportContext } from "../context";
 import { parseJson } from "../json-document";
 import { findScope } from "../origin";
-import { asList, asRecord, type Definition, loadDefinitions, merge } from "./definitions";
+import { asList, asRecord, loadMerged } from "./definitions";
 import { importStack } from "./project";
 
 export const isDevContainerFile = (file: string): boolean => /^\.?devcontainer\.json$/i.test(basename(file));
@@ -15,10 +15,9 @@ export async function importDevContainer(file: string, context: ImportContext): 
   const files = asList(dockerComposeFile).map((path) => resolve(dirname(file), String(path)));
   const [first] = files;
   if (!first || typeof service !== "string") return [];
-  let definitions: Definition = {};
-  for (const next of files) definitions = merge(definitions, await loadDefinitions(next, context));
+  const definitions = await loadMerged(files, context);
   const editor = { name: service, definition: asRecord(definitions[service]) };
   if (editor.definition.network_mode === "host") return [];
-  await importStack(first, definitions, { file, editor, seen: new Set(files) }, context);
+  await importStack({ file: first, files, definitions }, { file, editor, seen: new Set(files) }, context);
   return files;
 }

@@ -1,74 +1,123 @@
 import { dirname, resolve } from "node:path";
 import { text } from "../../../core/text";
-import { withDetails } from "../build-connection";
-import { type Container, type ImportContext, skipped } from "../context";
+import { splitList, withDetails } from "../build-connection";
+import { type Container, type ImportContext, type Properties, type Source, skipped } from "../context";
+import { loadDevelopmentVariables } from "../env-layers";
+import { loadLayers } from "../env-variables";
+import { pickUserVariables, withHdfsUser } from "../hdfs-user";
 import { parseVariant } from "../origin";
-import { expand, shellVariables } from "../placeholders";
-import { asList, asRecord, type Definition, loadDefinitions, loadIncludes, merge, withExtends } from "./definitions";
+import {
+  asList,
+  asRecord,
+  type Definition,
+  loadDefinitions,
+  loadIncludes,
+  loadMerged,
+  merge,
+  parseEnvironment,
+  withExtends,
+} from "./definitions";
+import { findFileChoice } from "./file-choice";
 import { findHost, isContainerName, listNames } from "./network";
 import { identifyReplicaGroup, listClientPorts, SERVERS } from "./servers";
 import { listEnvFiles, loadService, type Service } from "./service";
-import { loadStackVariables, type StackVariables } from "./variables";
+import { createInterpolator, loadStackVariables, type StackVariables } from "./variables";
 
 /** What a Compose file shares with those that it includes. */
-interface Stack {
+interface Stack extends Pick<Source, "use"> {
   /** the file that starts it */
   readonly file: string;
   /** the service in which the editor runs */
   readonly editor?: { readonly name: string; readonly definition: Definition };
-  readonly variables?: StackVariables;
+  readonly variables?: Partial<StackVariables>;
   /** the files that have been read, since includes may form a cycle */
   readonly seen: Set<string>;
 }
 
-/** Imports the services of a Compose file that are reachable from the host. */
-export async function importCompose(file: string, context: ImportContext): Promise<void> {
-  await importStack(file, await mergedDefinitions(file, context), { file, seen: new Set([file]) }, context);
+/** Compose files that are merged: those that start a stack, or those of one `include`. */
+interface Part {
+  /** The file that is named as the source of its services. */
+  readonly file: string;
+  readonly files: readonly string[];
+  readonly definitions: Definition;
+  /** Where its relative paths start. Absent: beside `file`. */
+  readonly folder?: string;
+  /** The files that take the place of that folder's `.env`. */
+  readonly envFiles?: readonly string[];
 }
 
-export async function importStack(
-  file: string,
-  definitions: Definition,
-  stack: Stack,
-  context: ImportContext,
-): Promise<void> {
-  const own = await loadStackVariables(dirname(file), parseVariant(file), context);
+/** Imports the services of a Compose file that are reachable from the host. */
+export async function importCompose(given: string, context: ImportContext): Promise<void> {
+  const { files, dotenv, use } = await findFileChoice(given, context);
+  const definitions = await (files ? loadMerged(files, context) : mergedDefinitions(given, context));
+  // The paths of all merged files start at the first one.
+  const [first = given] = files ?? [];
+  const file = dirname(first) === dirname(given) ? given : first;
+  const stack = { file, use, variables: { dotenv }, seen: new Set([file]) };
+  await importStack({ file, files: files ?? [file], definitions }, stack, context);
+}
+
+export async function importStack(part: Part, outer: Stack, context: ImportContext): Promise<void> {
+  const { file, definitions, folder = dirname(file), envFiles = [] } = part;
+  const own = await loadStackVariables(folder, parseVariant(file), context);
+  const dotenv = envFiles.length ? await loadLayers(envFiles, context) : own.dotenv;
   const variables = {
-    dotenv: new Map([...own.dotenv, ...(stack.variables?.dotenv ?? [])]),
-    assumed: new Map([...own.assumed, ...(stack.variables?.assumed ?? [])]),
+    dotenv: new Map([...dotenv, ...(outer.variables?.dotenv ?? [])]),
+    assumed: new Map([...own.assumed, ...(outer.variables?.assumed ?? [])]),
   };
+  const stack = { ...outer, variables };
+  const included = await loadIncluded(part, stack, context);
+  const isOwn = (name: string) => !name.startsWith("x-") && !included.some((one) => name in one.definitions);
   const extended = new Map<string, Definition>();
-  for (const name of Object.keys(definitions).filter((key) => !key.startsWith("x-")))
+  for (const name of Object.keys(definitions).filter(isOwn))
     await context.section({ file, section: name }, async () => {
       extended.set(name, await withExtends(name, { file, definitions }, context));
       return [];
     });
-  await importServices(file, extended, { ...stack, variables }, context);
-  for (const paths of await loadIncludes(file, context)) {
-    const files = paths.map((path) => resolve(dirname(file), path));
-    const [first] = files;
-    if (!first || stack.seen.has(first)) continue;
-    stack.seen.add(first);
-    let included: Definition = {};
-    for (const next of files) included = merge(included, await loadDefinitions(next, context));
-    await importStack(first, included, { ...stack, variables }, context);
+  await importServices(part, extended, stack, context);
+  for (const next of included) await importStack(next, stack, context);
+}
+
+type LoadedStack = Stack & { readonly variables: StackVariables };
+
+/** The parts that a part includes, with its overrides of their services. */
+async function loadIncluded(part: Part, { variables, seen }: LoadedStack, context: ImportContext): Promise<Part[]> {
+  const interpolate = createInterpolator(variables, context);
+  const toPaths = (value: unknown) =>
+    asList(value)
+      .map(interpolate)
+      .filter(Boolean)
+      .map((path) => resolve(part.folder ?? dirname(part.file), path));
+  const parts: Part[] = [];
+  for (const entry of (await Promise.all(part.files.map((file) => loadIncludes(file, context)))).flat()) {
+    const files = toPaths(entry.path);
+    const [file] = files;
+    if (!file || seen.has(file)) continue;
+    seen.add(file);
+    const own = await loadMerged(files, context);
+    const overrides = Object.entries(part.definitions).filter(([name]) => name in own);
+    const definitions = merge(own, Object.fromEntries(overrides));
+    parts.push({
+      file,
+      files,
+      definitions,
+      folder: toPaths(entry.project_directory)[0],
+      envFiles: toPaths(entry.env_file),
+    });
   }
+  return parts;
 }
 
 async function importServices(
-  file: string,
+  { file, folder = dirname(file) }: Part,
   definitions: ReadonlyMap<string, Definition>,
-  stack: Stack,
+  stack: LoadedStack,
   context: ImportContext,
 ): Promise<void> {
-  const { editor, variables } = stack;
-  const resolveVariable = shellVariables(
-    (name) => variables?.dotenv.get(name),
-    context.env,
-    (name) => variables?.assumed.get(name),
-  );
-  const interpolate = (value: unknown) => (typeof value === "string" ? expand(value, resolveVariable, true) : "");
-  const surroundings = { folder: dirname(file), interpolate, hostPorts: new Set<string>() };
+  const { editor, variables, use } = stack;
+  const interpolate = createInterpolator(variables, context);
+  const surroundings = { folder, interpolate, hostPorts: new Set<string>() };
+  const applications: Properties[] = [];
   const neighbors = editor && [...definitions.keys()].filter(isContainerName);
   const envFiles: string[] = [];
   const containers = new Map<Service, Container>();
@@ -77,6 +126,7 @@ async function importServices(
       envFiles.push(...listEnvFiles(definition, surroundings));
       const host = editor && findHost(editor.name, name, new Map([[editor.name, editor.definition], ...definitions]));
       const services = await loadService(name, definition, { ...surroundings, host }, context);
+      if (!services.length) applications.push(pickUserVariables(parseEnvironment(definition.environment), interpolate));
       if (editor && !host && services.length)
         throw skipped(text("The service shares no network with the dev container."));
       // The editor's service publishes the ports of those that share its network.
@@ -84,7 +134,7 @@ async function importServices(
       const names = listNames(name, definition, interpolate);
       const [group] = services.map(identifyReplicaGroup);
       const isFurtherNode = !!group && [...containers.keys()].some((other) => identifyReplicaGroup(other) === group);
-      const isOptional = isFurtherNode || asList(definition.profiles).length > 0;
+      const isOptional = isFurtherNode || !startsByDefault(definition, variables);
       for (const service of services)
         containers.set(service, {
           stack: stack.file,
@@ -96,15 +146,28 @@ async function importServices(
         });
       return [];
     });
+  // The editor runs on the host, so the HDFS user of an application there comes before that of a container.
+  const hasHdfs = [...containers.keys()].some(({ kind }) => kind === "hdfs");
+  const onHost = hasHdfs ? [await loadDevelopmentVariables(folder, context)] : [];
   for (const [service, container] of containers)
-    await context.section({ file, section: service.name, container }, () =>
+    await context.section({ file, section: service.name, container, use }, () =>
       SERVERS[service.kind](service, [...containers.keys()]).map((found) =>
-        withDetails(found, { notes: service.guess ? [service.guess] : [] }),
+        withDetails(withHdfsUser(withHdfsUser(found, ...onHost), ...applications), {
+          notes: service.guess ? [service.guess] : [],
+        }),
       ),
     );
 }
 
-/** compose.yml gets its override. compose.dev.yml is merged into compose.yml, unless it is complete by itself. */
+/** A service with profiles starts only if `COMPOSE_PROFILES` names one of them. */
+function startsByDefault(definition: Definition, { dotenv }: StackVariables): boolean {
+  const profiles = asList(definition.profiles);
+  return (
+    !profiles.length || splitList(dotenv.get("COMPOSE_PROFILES")).some((one) => one === "*" || profiles.includes(one))
+  );
+}
+
+/** Guesses how a file is started with `-f`: compose.dev.yml is merged into compose.yml, unless it is complete by itself. */
 async function mergedDefinitions(file: string, context: ImportContext): Promise<Definition> {
   const own = await loadDefinitions(file, context);
   const [, stem, variant, extension] = /^(.*compose)([.-][^/\\]+)?\.(ya?ml)$/i.exec(file) ?? [];

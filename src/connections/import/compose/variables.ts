@@ -3,6 +3,7 @@ import { basename, dirname, join } from "node:path";
 import type { ImportContext, Properties } from "../context";
 import { loadVariables } from "../env-variables";
 import { findScope, identifyRealFile, isTemplate } from "../origin";
+import { expand, shellVariables } from "../placeholders";
 import { isInside } from "../read-file";
 
 /** The values for the placeholders of a Compose file. */
@@ -43,4 +44,14 @@ async function findTemplate(file: string, { root }: ImportContext, variant = "")
   return [variant, "", "local", "dev", "development", "docker"]
     .map((suffix) => templates.find((template) => identifyRealFile(template) === identifyRealFile(`${file}.${suffix}`)))
     .find(Boolean);
+}
+
+/** Returns a function that fills in the placeholders of a value. Anything but a string gives an empty one. */
+export function createInterpolator({ dotenv, assumed }: StackVariables, { env }: ImportContext) {
+  const resolve = shellVariables(
+    (name) => dotenv.get(name),
+    env,
+    (name) => assumed.get(name),
+  );
+  return (value: unknown): string => (typeof value === "string" ? expand(value, resolve, true) : "");
 }

@@ -1,13 +1,13 @@
 import { basename, dirname, join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import type { FoundConnection } from "../../../core/contract/found-connection";
-import { splitList } from "../build-connection";
-import type { ImportContext, Properties } from "../context";
+import type { ImportContext, Properties, Source } from "../context";
 import { loadVariables } from "../env-variables";
-import { parseVariant } from "../origin";
+import { isDeployment, parseVariant } from "../origin";
 import { ownRedis, SPRING_CLIENTS } from "./clients";
 import { canonical, projectFolder, SpringConfig } from "./config";
 import { propertiesDocuments, yamlDocuments } from "./documents";
+import { expandProfiles, findActiveChoice } from "./profiles";
 import { QUARKUS_CLIENTS, splitProfiles } from "./quarkus";
 
 interface Document {
@@ -37,8 +37,9 @@ export async function importSpring(files: readonly string[], context: ImportCont
     );
   const base = buildConfig(activeIn([]));
   const named = documents.flatMap(({ conditions }) => conditions.flatMap((condition) => condition.split(/[,|]/)));
+  const chosen = findActiveChoice(base, dotenv);
   const choices = new Set([
-    base.get("spring.profiles.active")?.replace(/.*[@$].*/s, "") || "default",
+    chosen ?? "default",
     "default",
     ...named.filter((name) => parseVariant(name) === "dev"),
     ...base.namesBelow("spring.profiles.group"),
@@ -46,10 +47,7 @@ export async function importSpring(files: readonly string[], context: ImportCont
   ]);
   const seen: FoundConnection[] = [];
   for (const choice of choices) {
-    const profiles = [...splitList(base.get("spring.profiles.include")), ...splitList(choice)].flatMap((profile) => [
-      profile,
-      ...splitList(base.get(`spring.profiles.group.${profile}`)),
-    ]);
+    const profiles = expandProfiles(choice, base);
     const rank = ({ file }: Document) => profiles.indexOf(parseProfileName(file) ?? "");
     const active = activeIn(profiles).sort((a, b) => rank(a) - rank(b));
     const file = active.at(-1)?.file;
@@ -57,7 +55,7 @@ export async function importSpring(files: readonly string[], context: ImportCont
     const config = buildConfig(active);
     const profile = choice === "default" ? undefined : choice;
     for (const read of [...SPRING_CLIENTS, ...QUARKUS_CLIENTS, ownRedis]) {
-      await context.section({ file, section: profile, profile }, () => {
+      await context.section({ file, section: profile, profile, use: judgeUse(choice, chosen, file) }, () => {
         const added = read(config, context).filter((found) => !seen.some((other) => isDeepStrictEqual(found, other)));
         // A profile lists only what differs from development. One such as `prod` must not hide it in the others.
         if (choice === "default" || parseVariant(choice) === "dev") seen.push(...added);
@@ -65,6 +63,14 @@ export async function importSpring(files: readonly string[], context: ImportCont
       });
     }
   }
+}
+
+/** @param chosen See `findActiveChoice`. */
+function judgeUse(choice: string, chosen: string | undefined, file: string): Source["use"] {
+  if (!chosen) return choice === "default" && parseProfileName(file) === choice ? "active" : undefined;
+  if (choice === chosen) return "active";
+  // Developers override a checked-in `prod` when they start the application, so the other profiles stay in the running.
+  return isDeployment(chosen) ? undefined : "inactive";
 }
 
 const parseProfileName = (file: string): string | undefined =>
