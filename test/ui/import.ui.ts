@@ -54,7 +54,8 @@ describe("“Import Connections…” in the workbench", () => {
     const { pane } = await workbench.view("Profiles");
     // The offer moves the link when it appears.
     await workbench.page.getByText(/This project uses .*Redis/).waitFor();
-    await pane.getByText("Connect to This Project").waitFor();
+    await pane.getByText("of your choice").waitFor();
+    assert.equal(await workbench.page.getByText(/^Connect (to|and) /).count(), 1);
     const button = pane.getByText("import connections");
     await button.waitFor();
     await workbench.picture("welcome");
@@ -94,11 +95,10 @@ describe("“Import Connections…” in the workbench", () => {
     await workbench.notification("Imported into the profile “shop”: kafka.");
   });
 
-  it("is not needed for the first profile: the welcome view's button logs in with the file's password", async () => {
+  it("is not needed for the first profile: the offer logs in with the file's password", async () => {
     await workbench.resetViews();
     await workbench.setUserSetting("clusterObserver.profiles", []);
     await eventually("the logout", async () => !(await isLoggedIn()));
-    // This view moves the button when it appears.
     await new TreeView(workbench.page, "This Project").pane.waitFor();
     await workbench.page.getByText("Connect to This Project").click();
     await eventually("the login", isLoggedIn, Boolean);
@@ -163,14 +163,14 @@ describe("the sidebar's offer, for a user who has a profile", () => {
     assert.equal((await offer.find([`Redis 127.0.0.1:${port}`])).description, "compose.yml");
     await workbench.picture("offer");
     assert.deepEqual([contacts, await workbench.notifications()], [0, []]);
-    await click("Connect and Open Overview");
+    await click("Connect to This Project");
     await workbench.page.locator(".tab.active", { hasText: "Overview" }).waitFor();
     await eventually("a connection", async () => contacts > 0);
     await waitForProfile("read-only · this project only");
   });
 
   it("shows the line that publishes a port until it is dismissed", async () => {
-    await offer.pane.getByText("Connect and Open Overview").waitFor({ state: "detached" });
+    await offer.pane.getByText("Connect to This Project").waitFor({ state: "detached" });
     await click("Add 127.0.0.1:27017:27017 to “ports”");
     await workbench.clipboard("127.0.0.1:27017:27017");
     await workbench.picture("offer-accepted");
@@ -207,10 +207,10 @@ describe("the sidebar's offer, for a user who has a profile", () => {
     await workbench.runCommand("Cluster Observer: Remove Profile…");
     await workbench.quickInput.pick("shop");
     await workbench.dialog("Remove");
-    await offer.find(["Connect and Open Overview"]);
+    await offer.find(["Connect to This Project"]);
     await dismiss();
     await workbench.runCommand("Cluster Observer: Find Project's Servers");
-    await offer.find(["Connect and Open Overview"]);
+    await offer.find(["Connect to This Project"]);
     await dismiss();
   });
 
@@ -219,5 +219,67 @@ describe("the sidebar's offer, for a user who has a profile", () => {
     await workbench.runCommand("Cluster Observer: Find Project's Servers");
     await workbench.notification("Skipped compose.yml: Invalid YAML in line 2.");
     await workbench.picture("offer-skipped");
+  });
+});
+
+describe("a project with files for staging and production", () => {
+  let workbench: SharedWorkbench;
+  let offer: TreeView;
+  let [port, closedPort, contacts] = [0, 0, 0];
+  const listener = createServer((socket) => {
+    contacts++;
+    socket.destroy();
+  });
+
+  before(async () => {
+    [port, closedPort] = [await freePort(), await freePort()];
+    listener.listen(port, "127.0.0.1");
+    const ports = { ".env": servers().redis.port, ".env.staging": port, ".env.production": closedPort };
+    mkdirSync(WORKSPACE, { recursive: true });
+    for (const [name, one] of Object.entries(ports))
+      writeFileSync(join(WORKSPACE, name), `REDIS_URL=redis://127.0.0.1:${one}\n`);
+    workbench = await useSharedWindow();
+    await workbench.showContainer();
+    offer = new TreeView(workbench.page, "This Project");
+  });
+
+  afterEach(screenshotOnFailure(() => workbench));
+
+  after(async () => {
+    await workbench?.close();
+    listener.close();
+  });
+
+  const findBox = async () => (await offer.row("staging")).locator(".monaco-checkbox");
+  async function connect(): Promise<void> {
+    await (await offer.row("Connect to This Project")).click();
+    await offer.pane.waitFor({ state: "detached" });
+  }
+
+  it("lists them unchecked, and connects without them", async () => {
+    assert.equal(await (await findBox()).getAttribute("aria-checked"), "false");
+    await workbench.picture("offer-environments");
+    await connect();
+    await workbench.panelFrame().locator(".profile-chip", { hasText: "shop" }).waitFor();
+    assert.equal(contacts, 0);
+  });
+
+  it("gives a checked one a profile of its name", async () => {
+    await workbench.runCommand("Cluster Observer: Find Project's Servers");
+    await (await findBox()).click();
+    await offer.pane.locator(".monaco-checkbox.checked").waitFor();
+    assert.equal(contacts, 0);
+    await connect();
+    await workbench.notification("Imported into the profile “staging”: redis.");
+    await eventually("a connection", async () => contacts > 0);
+    await workbench.picture("offer-staging");
+  });
+
+  it("gets such a name from the import too", async () => {
+    await workbench.runCommand("Cluster Observer: Import Connections…");
+    await workbench.quickInput.pick(`Redis redis://127.0.0.1:${closedPort}`);
+    await workbench.quickInput.accept();
+    await workbench.quickInput.pick("New profile “production”");
+    await workbench.notification("Imported into the profile “production”: redis.");
   });
 });

@@ -92,11 +92,10 @@ export function profileCommands(
     importConnections: () => addAndReveal((setup) => setup.importConnections()),
     findProjectServers: async () => (await offer.load()).showAgain(),
     acceptOffer: async () => {
-      const names = await (await offer.load()).accept();
-      const profile = findProjectProfile();
-      if (!profile || !names.length) return;
-      revealAndConnect(profile.connections.filter(({ name }) => names.includes(name)));
-      if (profile.connections.every(mayConnect)) await showOverview(profile);
+      const added = await (await offer.load()).accept();
+      revealAndConnect(added);
+      const profile = added[0] && profiles.byId(added[0].profile.id);
+      if (profile?.connections.every(mayConnect)) await showOverview(profile);
     },
     dismissOffer: async () => (await offer.load()).dismiss(),
     copyPortsLine: (line: string) => copy(line, l10n.t("Copied: {0}", line)),

@@ -1,4 +1,5 @@
 import { commands, l10n } from "vscode";
+import { groupByEnvironment } from "../../../connections/import/environments";
 import { scan } from "../../../connections/import/scan";
 import { throwIfAborted } from "../../../core/deadline";
 import { inform, withProgress } from "../../notifications";
@@ -28,9 +29,15 @@ export async function importConnections(services: Services, chosen?: FoundFiles)
     const file = await chooseFile();
     return file !== undefined && importConnections(services, file);
   }
-  const name = picked && (await pickProfileName(services.profiles));
-  if (!picked || !name) return false;
-  await saveCandidates(services, name, picked);
+  if (!picked) return false;
+  // All questions come first, so that canceling one of them imports nothing.
+  const groups = [];
+  for (const [environment, servers] of groupByEnvironment(picked)) {
+    const name = await pickProfileName(services.profiles.all, environment);
+    if (!name) return false;
+    groups.push({ name, servers, environment });
+  }
+  for (const { name, servers, environment } of groups) await saveCandidates(services, name, servers, environment);
   return true;
 }
 

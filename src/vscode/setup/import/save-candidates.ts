@@ -29,16 +29,17 @@ export async function saveCandidates(
   { profiles, secrets }: Services,
   name: string,
   picked: readonly Candidate[],
+  environment?: string,
 ): Promise<void> {
   const own = profiles.all.find((profile) => profile.name === name && isOwnScope(profile.origin));
   const [existing, origin] = [own?.connections ?? [], own?.origin ?? "user"];
   const candidates = picked.filter((candidate) => !existing.some((connection) => isSameAs(candidate, connection)));
   if (!candidates.length) return void inform(l10n.t("Already in the profile “{0}”.", name));
-  const { additions } = append(readEntry(name, origin), origin, candidates);
+  const { additions } = append(readEntry(name, origin, environment), origin, candidates);
   if (!(await confirmLocalUses(additions, secrets))) return;
   const conflicts = await storeSecrets(additions, secrets);
   // The settings may have changed while the dialog was open.
-  const { entry } = append(readEntry(name, origin), origin, candidates);
+  const { entry } = append(readEntry(name, origin, environment), origin, candidates);
   await saveProfile(entry, origin, String(entry.name));
   const names = additions.map(({ connection }) => connection.name).join(", ");
   const kept = l10n.t(

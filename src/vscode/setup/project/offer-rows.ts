@@ -1,5 +1,6 @@
-import { type Command, env, l10n, ThemeColor, ThemeIcon, type TreeItem, Uri } from "vscode";
-import { remarks } from "../../../connections/import/describe";
+import { type Command, env, l10n, ThemeColor, ThemeIcon, type TreeItem, TreeItemCheckboxState, Uri } from "vscode";
+import { localUses, remarks } from "../../../connections/import/describe";
+import type { ProjectEnvironment } from "../../../connections/import/environments";
 import type { Profile } from "../../../connections/profile";
 import type { OfferedServer, ProjectOffer, UnpublishedService } from "../../../connections/project/offer";
 import { shown } from "../../../core/bytes";
@@ -8,8 +9,16 @@ import { localize } from "../../localize";
 import { SECTION } from "../../settings";
 import { candidateLabel, sourceLabel } from "../import/pick-candidates";
 
+/** The servers of development, and the other environments, which the user may check. */
+export interface ShownOffer extends ProjectOffer {
+  readonly environments: readonly ProjectEnvironment[];
+}
+
 /** The sentences above the rows. @param profile the project's, whose permissions the servers would get */
-export function describeOffer({ servers, unpublished }: ProjectOffer, profile: Profile | undefined): string {
+export function describeOffer(
+  { servers, unpublished, environments }: ShownOffer,
+  profile: Profile | undefined,
+): string {
   const listTitles = (isUpdate: boolean) =>
     servers.filter(({ replaces }) => Boolean(replaces) === isUpdate).map(({ candidate }) => candidate.system.title);
   const used = [...listTitles(false), ...unpublished.map(getTitle)];
@@ -18,6 +27,7 @@ export function describeOffer({ servers, unpublished }: ProjectOffer, profile: P
   return [
     used.length && l10n.t("This project uses {0}.", join(used)),
     changed.length && l10n.t("This project's files have other settings for {0}.", join(changed)),
+    !servers.length && environments.length && l10n.t("Check the environments to connect to."),
     servers.length && profile?.access === "edit" && l10n.t("Its profile allows editing."),
     servers.length && profile?.agents && l10n.t("Agents can read its profile."),
   ]
@@ -26,20 +36,26 @@ export function describeOffer({ servers, unpublished }: ProjectOffer, profile: P
 }
 
 /** The action comes first, since the view may be too short for all rows. */
-export const buildOfferRows = ({ servers, unpublished }: ProjectOffer): TreeItem[] => [
-  ...(servers.length ? [buildActionRow(servers)] : []),
+export const buildOfferRows = (
+  { servers, unpublished, environments }: ShownOffer,
+  checked: ReadonlySet<string>,
+): TreeItem[] => [
+  ...(servers.length || environments.length ? [buildActionRow(servers)] : []),
   ...servers.map(buildServerRow),
+  ...environments.map((one) => buildEnvironmentRow(one, checked.has(one.key))),
   ...unpublished.flatMap(buildUnpublishedRows),
 ];
 
 function buildActionRow(servers: readonly OfferedServer[]): TreeItem {
   const label = servers.some(({ replaces }) => replaces)
     ? l10n.t("Update and Connect")
-    : l10n.t("Connect and Open Overview");
+    : l10n.t("Connect to This Project");
   return {
     label,
     iconPath: new ThemeIcon("play-circle", new ThemeColor("textLink.foreground")),
-    tooltip: l10n.t("Saves these servers in a profile for this project only. No file in the project changes."),
+    tooltip: servers.length
+      ? l10n.t("Saves these servers in a profile for this project only. No file in the project changes.")
+      : undefined,
     accessibilityInformation: { label },
     command: { command: `${SECTION}.acceptOffer`, title: label },
   };
@@ -57,6 +73,23 @@ function buildServerRow({ candidate, replaces }: OfferedServer): TreeItem {
     iconPath: new ThemeIcon("blank"),
     tooltip: [candidateLabel(candidate), ...moved, ...new Set(sources.map(sourceLabel)), ...notes].join("\n"),
     command: sources[0] && buildOpenCommand(sources[0].file),
+  };
+}
+
+function buildEnvironmentRow({ key, name, candidates }: ProjectEnvironment, isChecked: boolean): TreeItem {
+  const files = candidates.flatMap(({ sources }) => sources.filter(({ environment }) => environment === name));
+  const lines = candidates.flatMap((one) => [
+    candidateLabel(one),
+    ...[...localUses(one), ...remarks(one)].map((line) => shown(localize(line))),
+  ]);
+  const labels = new Set(files.map(({ file }) => sourceLabel({ file })));
+  return {
+    id: key,
+    label: name,
+    description: `${[...labels].join(", ")} · ${candidates.map(candidateLabel).join(", ")}`,
+    checkboxState: isChecked ? TreeItemCheckboxState.Checked : TreeItemCheckboxState.Unchecked,
+    tooltip: [l10n.t("If checked, it gets a read-only profile in your user settings."), ...lines].join("\n"),
+    command: files[0] && buildOpenCommand(files[0].file),
   };
 }
 

@@ -4,15 +4,19 @@ import {
   EventEmitter,
   l10n,
   type TreeItem,
+  TreeItemCheckboxState,
   type TreeView,
   Uri,
   window,
   workspace,
 } from "vscode";
+import type { Candidate } from "../../../connections/import/candidate";
+import { listEnvironments, type ProjectEnvironment } from "../../../connections/import/environments";
 import type { Skipped } from "../../../connections/import/scan";
 import { acceptOffer } from "../../../connections/project/accept-offer";
-import { forgetRefusals, type ProjectOffer, planOffer } from "../../../connections/project/offer";
+import { forgetRefusals, type OfferedServer, planOffer } from "../../../connections/project/offer";
 import { same } from "../../../core/collections/same";
+import type { Connection } from "../../../core/contract/system";
 import { systems } from "../../../systems/index";
 import { explain, inform } from "../../notifications";
 import type { Services } from "../../services";
@@ -20,7 +24,8 @@ import { SECTION } from "../../settings";
 import { guardFirstLoad } from "../../tree/first-load";
 import { suggestProfileName } from "../import/pick-profile";
 import { reportSkipped } from "../import/report-skipped";
-import { buildOfferRows, describeOffer } from "./offer-rows";
+import { saveCandidates } from "../import/save-candidates";
+import { buildOfferRows, describeOffer, type ShownOffer } from "./offer-rows";
 import { ProjectFiles } from "./project-files";
 
 const VIEW = `${SECTION}.offerView`;
@@ -31,7 +36,9 @@ export class OfferView implements Disposable {
   private readonly files = new ProjectFiles(() => this.refresh());
   private readonly view: TreeView<TreeItem>;
   private readonly subscriptions: readonly Disposable[];
-  private offer: ProjectOffer = { servers: [], unpublished: [] };
+  private offer: ShownOffer = { servers: [], unpublished: [], environments: [] };
+  /** The keys of the environments that the user has checked. */
+  private readonly checked = new Set<string>();
   private rows: TreeItem[] = [];
   private queue: Promise<unknown> = Promise.resolve();
   private isDisposed = false;
@@ -49,6 +56,10 @@ export class OfferView implements Disposable {
     });
     this.subscriptions = [
       this.view.onDidChangeVisibility(() => this.refresh()),
+      this.view.onDidChangeCheckboxState(({ items }) => {
+        for (const [{ id = "" }, state] of items)
+          this.checked[state === TreeItemCheckboxState.Checked ? "add" : "delete"](id);
+      }),
       window.onDidChangeWindowState(({ focused }) => focused && this.refresh()),
       { dispose: services.profiles.onDidChange(() => this.refresh()) },
     ];
@@ -62,27 +73,49 @@ export class OfferView implements Disposable {
     );
   }
 
-  /** Saves the servers that were shown at the click, and returns the names of their connections. */
-  accept(): Promise<readonly string[]> {
-    const { project, secrets, observer } = this.services;
-    const seen = this.offer;
+  /** Saves the servers that were shown at the click and the checked environments, and returns their connections. */
+  accept(): Promise<readonly Connection[]> {
+    const { project } = this.services;
+    const seen = new Set([...this.offer.servers, ...this.offer.environments].map(({ key }) => key));
     return this.enqueue(async () => {
-      const servers = this.offer.servers.filter(({ key }) => seen.servers.some((one) => one.key === key));
-      const file = servers[0]?.candidate.sources[0]?.file;
-      if (!file) return [];
-      const name = suggestProfileName(workspace.getWorkspaceFolder(Uri.file(file)));
-      const { names, ...saved } = await acceptOffer(servers, project.state, name, secrets, process.env);
-      // A new password alone would not close a session.
-      for (const { replaces } of servers) if (replaces) await observer.disconnect(replaces);
-      await this.show({ ...this.offer, servers: [] });
-      await project.update(saved);
-      return names;
+      const servers = this.offer.servers.filter(({ key }) => seen.has(key));
+      const environments = this.offer.environments.filter(({ key }) => seen.has(key));
+      const wanted = environments.filter(({ key }) => this.checked.has(key));
+      if (!servers.length && !wanted.length) {
+        if (environments.length) void inform(l10n.t("Check the environments to connect to."));
+        return [];
+      }
+      const added = [...(await this.saveServers(servers))];
+      for (const environment of wanted) added.push(...(await this.saveEnvironment(environment)));
+      // An unchecked box is an answer too, so the view makes room for the tree.
+      await project.update({ dismissed: [...project.state.dismissed, ...environments.map(({ key }) => key)] });
+      await this.show({ ...this.offer, environments: [] });
+      return added;
     });
+  }
+
+  private async saveServers(servers: readonly OfferedServer[]): Promise<readonly Connection[]> {
+    const { project, secrets, observer } = this.services;
+    if (!servers[0]) return [];
+    const name = suggestProfileName(findFolder(servers[0].candidate));
+    const { names, ...saved } = await acceptOffer(servers, project.state, name, secrets, process.env);
+    // A new password alone would not close a session.
+    for (const { replaces } of servers) if (replaces) await observer.disconnect(replaces);
+    await this.show({ ...this.offer, servers: [] });
+    await project.update(saved);
+    return observer.connections().filter((one) => one.isOfProject && names.includes(one.name));
+  }
+
+  /** Its servers may be anywhere, so it takes the way of an import, which asks before they get the user's credentials. */
+  private async saveEnvironment({ name, candidates }: ProjectEnvironment): Promise<readonly Connection[]> {
+    const profile = suggestProfileName(findFolder(candidates[0]), name);
+    await saveCandidates(this.services, profile, candidates, name);
+    return this.services.profiles.byId(profile)?.connections ?? [];
   }
 
   dismiss(): Promise<void> {
     const { project } = this.services;
-    const keys = [...this.offer.servers, ...this.offer.unpublished].map(({ key }) => key);
+    const keys = [...this.offer.servers, ...this.offer.unpublished, ...this.offer.environments].map(({ key }) => key);
     return this.enqueue(async () => {
       await project.update({ dismissed: [...project.state.dismissed, ...keys] });
       await this.plan();
@@ -116,14 +149,20 @@ export class OfferView implements Disposable {
     const { project, observer, profiles, secrets } = this.services;
     const found = await this.files.read();
     const production = profiles.all.flatMap((profile) => (profile.production ? profile.connections : []));
-    await this.show(await planOffer(found, project.state, observer.connections(), secrets, production));
+    const offer = await planOffer(found, project.state, observer.connections(), secrets, production);
+    const environments = listEnvironments(found.candidates, observer.connections(), production);
+    await this.show({
+      ...offer,
+      environments: environments.filter(({ key }) => !project.state.dismissed.includes(key)),
+    });
     return found.skipped.filter(({ unpublished }) => !unpublished);
   }
 
-  private async show(offer: ProjectOffer): Promise<void> {
+  private async show(offer: ShownOffer): Promise<void> {
     if (this.isDisposed) return;
     const profile = this.services.profiles.all.find(({ origin }) => origin === "project");
-    const rows = buildOfferRows(offer);
+    for (const key of this.checked) if (!offer.environments.some((one) => one.key === key)) this.checked.delete(key);
+    const rows = buildOfferRows(offer, this.checked);
     this.offer = offer;
     this.view.message = describeOffer(offer, profile);
     // VS Code can lose a click on a row that it is redrawing.
@@ -141,4 +180,9 @@ export class OfferView implements Disposable {
   }
 }
 
-const listTexts = ({ label, description, tooltip }: TreeItem): unknown[] => [label, description, tooltip];
+function findFolder(candidate: Candidate | undefined) {
+  const file = candidate?.sources[0]?.file;
+  return file === undefined ? undefined : workspace.getWorkspaceFolder(Uri.file(file));
+}
+
+const listTexts = ({ id, label, description, tooltip }: TreeItem): unknown[] => [id, label, description, tooltip];

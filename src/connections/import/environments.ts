@@ -1,0 +1,53 @@
+// The environments that a project's files describe beside development, such as that of `.env.staging`.
+
+import { groupBy } from "../../core/collections/group-by";
+import type { Connection } from "../../core/contract/system";
+import { type Candidate, isSameAs } from "./candidate";
+import { isProductionName } from "./origin";
+import { sharesServer } from "./shares-server";
+
+export interface ProjectEnvironment {
+  /** Identifies it in the sidebar's offer. It changes with the servers, so a check mark never passes to other ones. */
+  readonly key: string;
+  readonly name: string;
+  readonly candidates: readonly Candidate[];
+}
+
+/** The environments that use a server. One that development runs belongs to none, whichever files repeat it. */
+function listNames({ sources, isMain }: Candidate): readonly string[] {
+  if (isMain || sources.some(({ container }) => container)) return [];
+  return [...new Set(sources.flatMap(({ environment, use }) => (use === "overridden" ? [] : (environment ?? []))))];
+}
+
+/**
+ * The environments that have a server which no profile has yet.
+ * @param production Its servers are left out, since another profile would get around its protection.
+ */
+export function listEnvironments(
+  all: readonly Candidate[],
+  existing: readonly Connection[],
+  production: readonly Connection[],
+): readonly ProjectEnvironment[] {
+  return [...new Set(all.flatMap(listNames))].flatMap((name) => {
+    const candidates = all.filter(
+      (one) => listNames(one).includes(name) && !production.some((connection) => sharesServer(one, connection)),
+    );
+    const isKnown = candidates.every((one) => existing.some((connection) => isSameAs(one, connection)));
+    return isKnown ? [] : { key: JSON.stringify([name, ...candidates.map(({ values }) => values)]), name, candidates };
+  });
+}
+
+/**
+ * Splits the user's selection into profiles; development has no name. A server of several environments goes to one
+ * that the rest of the selection is from.
+ */
+export function groupByEnvironment(
+  picked: readonly Candidate[],
+): ReadonlyMap<string | undefined, readonly Candidate[]> {
+  const certain = picked.map(listNames).flatMap((names) => (names.length === 1 ? names : []));
+  return groupBy(picked, (one) => listNames(one).find((name) => certain.includes(name)) ?? listNames(one)[0]);
+}
+
+/** The fields by which the new profile of an environment stands out. */
+export const markEnvironment = (name: string) =>
+  isProductionName(name) ? ({ color: "red", production: true } as const) : ({ color: "yellow" } as const);
