@@ -1,11 +1,11 @@
 // @needs own:redis hdfs @window:mixed
 
-import { assertAccessible } from "../workbench/accessibility";
 import assert from "node:assert/strict";
 import type { Redis } from "ioredis";
 import { servers } from "../../dev/servers/shared";
 import { eventually } from "../support/eventually";
 import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
+import { assertAccessible } from "../workbench/accessibility";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import { SearchPanel } from "./search-panel";

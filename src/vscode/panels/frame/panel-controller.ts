@@ -14,6 +14,7 @@ import { FieldColumns } from "./field-columns";
 import type { KeptFields } from "./kept-fields";
 import type { Details, InitialChoices, PanelKind, PanelSubscription, RowView, Table } from "./kind";
 import { intervals, panelWords, RowDiff, readMessage } from "./messages";
+import { pinTimes } from "./pin-times";
 import { hasContent } from "./table-writer";
 import { type AnyKind, selectTab } from "./tabs/select-tab";
 import { filterByCell } from "./values/cell-filter";
@@ -159,7 +160,7 @@ export class PanelController<S> {
         break;
       case "search":
         this.subscription?.search?.(
-          { ...message.query, timeZone: this.view().reader.timeZone },
+          pinTimes({ ...message.query, timeZone: this.view().reader.timeZone }),
           message.isRestored && !this.isReopened,
         );
         this.isReopened = false;
