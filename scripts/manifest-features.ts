@@ -10,7 +10,7 @@ import {
   listViewCommands,
 } from "../src/features/features";
 import { systems } from "../src/systems/index";
-import { type Entry, ID, item, rowOfSystem, rowPattern, viewId } from "./manifest-entry";
+import { type Entry, ID, item, rowOfSystem, rowPattern, SINGLE_TREE, viewId } from "./manifest-entry";
 
 const offering = ({ id }: Feature): System[] => systems.filter(({ offers }) => offers?.[id]);
 
@@ -87,8 +87,9 @@ const STOP_WATCHING = lag.watches.stop;
 const isWatching = (some: readonly Feature[]): string =>
   some.flatMap(({ id, watches }) => (watches ? `${ID}.watching.${id}` : [])).join(" || ");
 
-export const featureTitleItems = (): Entry[] =>
-  systems.flatMap((system) => {
+export const featureTitleItems = (): Entry[] => [
+  item(STOP_WATCHING, `view == ${SINGLE_TREE.id} && (${isWatching(features)})`, "2_go@9"),
+  ...systems.flatMap((system) => {
     const inView = `view == ${viewId(system)}`;
     const watching = isWatching(features.filter(({ id }) => system.offers?.[id]));
     const buttons = features.flatMap((feature) => listViewCommands(feature, [system]));
@@ -96,7 +97,8 @@ export const featureTitleItems = (): Entry[] =>
       ...buttons.map(({ id }) => item(id, inView, "navigation@0")),
       ...(watching ? [item(STOP_WATCHING, `${inView} && (${watching})`, "4_show@9")] : []),
     ];
-  });
+  }),
+];
 
 /** On connections, on the rows of the feature, and on those around them. */
 export const featureRowItems = (): Entry[] =>

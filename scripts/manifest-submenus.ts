@@ -35,6 +35,7 @@ const RARE = [
 /** The rows with too many commands, as patterns for the start of `contextValue`, and what else they have in “More”. */
 const CROWDED: Readonly<Record<string, readonly string[]>> = {
   "connection\\.": [
+    "showServer",
     "goToKey",
     "goToOffset",
     "goToGroup",

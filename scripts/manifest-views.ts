@@ -33,7 +33,7 @@ export function views(): Entry {
     viewsWelcome: [
       ...[welcome, SINGLE_TREE.id].flatMap((view) => [
         { view, contents: "%welcome.profiles%", when: `${ID}.noProfiles && !${ID}.offersServers` },
-        // A view with rows can have no button, and the sidebar's only button should not lead away from the offer.
+        // The offer above has the sidebar's only call to action.
         { view, contents: "%welcome.offer%", when: `${ID}.noProfiles && ${ID}.offersServers` },
       ]),
       ...systems.map((system) => ({

@@ -78,6 +78,7 @@ const COMMANDS: Readonly<Record<string, string | undefined>> = {
   decodeAs: undefined,
   openAsTable: "table",
   revealInView: undefined,
+  switchDocumentProfile: undefined,
   copyValue: undefined,
   selectForCompare: undefined,
   compareWithSelected: undefined,
@@ -105,12 +106,14 @@ const COMMANDS: Readonly<Record<string, string | undefined>> = {
   ...CONSOLE_COMMANDS,
   ...FEATURE_COMMANDS,
   ...FEATURE_VIEW_COMMANDS,
+  showServer: "dashboard",
 };
 
 /** Commands that only make sense on a row. */
 const ROW_COMMANDS: Readonly<Record<string, string | undefined>> = {
   open: "go-to-file",
   openAsJson: undefined,
+  openFolder: undefined,
   openToSide: "split-horizontal",
   refreshNode: "refresh",
   copyName: undefined,
@@ -184,7 +187,7 @@ function commands(): Entry[] {
       command(`${system.id}.${id}`, icon, id === "filter" ? `%${filterKey(system)}%` : `%command.${id}%`),
     ),
     ...listToggleCommands(system).map((id) => command(id, undefined, undefined, system.title)),
-    ...system.goTo.map((way) => command(`${system.id}.${way.id}`, "go-to-search")),
+    ...system.goTo.map((way) => command(`${system.id}.${way.id}`, way.canFilter ? "filter" : "go-to-search")),
     ...Object.keys(system.menus?.fixedRows ?? {}).map((id) => command(`${system.id}.${id}`, undefined)),
     ...(system.edits ?? []).map((edit) => command(`${system.id}.${edit.id}`, undefined, `%${editKey(system, edit)}%`)),
   ]);
@@ -201,6 +204,9 @@ function findCategory(id: string): string {
   if (id === OPEN_CONSOLE) return CATEGORY;
   return featureCategory(id) ?? systems.find((system) => id.startsWith(`${system.id}.`))?.title ?? CATEGORY;
 }
+
+/** The ID of the “Go to” command that also filters. */
+const findFilterBox = ({ goTo }: System): string | undefined => goTo.find(({ canFilter }) => canFilter)?.id;
 
 /** The commands that switch a setting of a system. */
 const listToggleCommands = ({ id, settings = [] }: System): string[] =>
@@ -245,6 +251,7 @@ function menus(): Record<string, Entry[]> {
   return {
     commandPalette: [
       ...[...Object.keys(ROW_COMMANDS), ...MENU_ONLY].map((id) => ({ command: `${ID}.${id}`, when: "false" })),
+      { command: `${ID}.clearMark`, when: `${ID}.canClearMark` },
       { command: `${ID}.markAndAsk`, when: `${ID}.hasTraceAnswers` },
       { command: `${ID}.openName`, when: `${ID}.hasConnections && editorIsOpen` },
       { command: `${ID}.openAsHex`, when: hexable },
@@ -260,6 +267,7 @@ function menus(): Record<string, Entry[]> {
       { command: `${ID}.follow`, when: followable },
       { command: `${ID}.stopFollowing`, when: followed },
       { command: `${ID}.revealInView`, when: anyDocument },
+      { command: `${ID}.switchDocumentProfile`, when: `${anyDocument} && !activeCustomEditorId` },
       ...["selectForCompare", "compareWithSelected"].map((id) => ({
         command: `${ID}.${id}`,
         when: `${anyDocument} || ${asTable}`,
@@ -274,22 +282,27 @@ function menus(): Record<string, Entry[]> {
     ],
     "view/title": [
       // Without a profile, the welcome view has the ways to add one.
-      item("addProfile", `${inProfiles} && !${ID}.noProfiles`, "navigation@1"),
-      item("lookOnLocalhost", `${inProfiles} && !${ID}.noProfiles`, "navigation@2"),
-      item("addConnection", inFirstView, "0_add@1"),
+      item("addProfile", `view == ${ID}.profilesView`, "navigation@1"),
+      item("lookOnLocalhost", `view == ${ID}.profilesView`, "navigation@2"),
+      item("addConnection", `${inSingleTree} && ${ID}.hasProfiles`, "navigation@1"),
+      item("addConnection", `${inFirstView} && view != ${SINGLE_TREE.id}`, "0_add@1"),
+      item("addProfile", inSingleTree, "0_add@1"),
+      item("lookOnLocalhost", inSingleTree, "0_add@4"),
       item("importConnections", inFirstView, "0_add@2"),
       item("findProjectServers", inFirstView, "0_add@3"),
       item("dismissOffer", `view == ${ID}.offerView`, "navigation@1"),
       item("restoreViews", `view =~ /^${ID}\\./ && view != ${SINGLE_TREE.id} && ${ID}.maximized`, "navigation@4"),
-      item("refreshAll", inSingleTree, "navigation@3"),
+      item("refreshAll", `${inSingleTree} && ${ID}.hasProfiles`, "navigation@3"),
       item("showView", `${inFirstView} && view != ${SINGLE_TREE.id}`, "0_view@1"),
-      item("toggleSingleTree", inFirstView, "0_view@2"),
+      item("toggleSingleTree", inFirstView, "navigation@5"),
       item("openProfilesSetting", inFirstView, "1_settings@1"),
       item("goToAddress", inFirstView, "2_go@1"),
       item("showLog", inFirstView, "3_log@1"),
       item("openManual", inFirstView, "3_log@2"),
       ...systems.flatMap((system) => [
-        item(`${system.id}.filter`, `view == ${viewId(system)} && !${viewId(system)}.filtered`, "navigation@1"),
+        ...(findFilterBox(system)
+          ? []
+          : [item(`${system.id}.filter`, `view == ${viewId(system)} && !${viewId(system)}.filtered`, "navigation@1")]),
         item(`${system.id}.clearFilter`, `view == ${viewId(system)} && ${viewId(system)}.filtered`, "navigation@1"),
         item(`${system.id}.refresh`, `view == ${viewId(system)}`, "navigation@3"),
         item(`${system.id}.maximize`, `view == ${viewId(system)} && ${canMaximize}`, "navigation@4"),
@@ -338,6 +351,8 @@ function menus(): Record<string, Entry[]> {
       item("refreshNode", row("^(node .*expandable|connection)"), "inline@9"),
       item("refreshNode", row("^(node .*expandable|connection)"), "4_refresh@1"),
       item("testConnection", row("^connection\\.failed"), "inline@1"),
+      item("showServer", row("^connection\\.(?!failed)"), "inline@0"),
+      item("showServer", row("^connection"), "1_panel@0"),
       item("testConnection", row("^connection"), "5_connection@1"),
       item("disconnect", row("^connection\\.connected"), "5_connection@2"),
       item("setPassword", row("^connection"), "5_connection@3"),
@@ -352,7 +367,9 @@ function menus(): Record<string, Entry[]> {
       ...systems.flatMap((system) => {
         const connection = `${inSingleTree} && viewItem =~ /^connection.* system:${system.id}$/`;
         return [
-          item(`${system.id}.filter`, connection, "4_show@0"),
+          item(`${system.id}.${findFilterBox(system) ?? "filter"}`, connection, "inline@3"),
+          item(`${system.id}.clearFilter`, `${connection} && ${viewId(system)}.filtered`, "inline@4"),
+          ...(findFilterBox(system) ? [] : [item(`${system.id}.filter`, connection, "4_show@0")]),
           item(`${system.id}.clearFilter`, `${connection} && ${viewId(system)}.filtered`, "4_show@1"),
           ...listToggleCommands(system).map((id, index) => item(id, connection, `4_show@${index + 2}`)),
         ];
@@ -439,7 +456,11 @@ function systemPaletteItems(system: System): Entry[] {
     const edit = system.edits?.find((candidate) => candidate.id === id);
     // The button in a view's title repeats the general command of its feature.
     if (edit?.isMenuOnly || `${system.id}.${id}` in FEATURE_VIEW_COMMANDS) return { command, when: "false" };
-    if (id in TITLE_COMMANDS && id !== "filter") return { command, when: "false" };
+    if (id in TITLE_COMMANDS && (id !== "filter" || findFilterBox(system))) return { command, when: "false" };
+    const fixedRows = system.menus?.fixedRows ?? {};
+    const list =
+      fixedRows[id] ?? Object.values(fixedRows).find(({ childKind }) => childKind && edit?.on.includes(childKind));
+    if (list?.needs) return { command, when: `${viewId(system)}.has.${list.segment}` };
     // Edits are also listed while every profile is read-only: the command then offers to allow editing.
     return { command, when: inUse };
   });

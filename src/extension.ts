@@ -12,6 +12,7 @@ import { decodeCommands } from "./vscode/commands/decode-commands";
 import { documentCommands } from "./vscode/commands/document-commands";
 import { editCommands, FileDrop } from "./vscode/commands/edit-commands";
 import { registerFocusCommands } from "./vscode/commands/focus-commands";
+import { redirectHiddenViews } from "./vscode/commands/hidden-views";
 import { keyCommands } from "./vscode/commands/key-commands";
 import { openManual } from "./vscode/commands/open-manual";
 import { profileCommands } from "./vscode/commands/profile-commands";
@@ -85,7 +86,8 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
   const openAddress = async (address: Address) => {
     const view = viewAt(views, address, observer);
     const row = view && (await show(view, address));
-    if (row?.type === "node" && row.node.opens === "search") (await features.load()).search.open(address);
+    const opens = row?.type === "node" && row.node.opens;
+    if (opens === "search" || opens === "keys") (await features.load()).search.open(address);
   };
   const dropped = (edit: Edit, row: Row, answers: Answers) => editor.run(edit, [addressOfRow(row)], answers);
   const views = systems.map((system) => {
@@ -116,6 +118,7 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
     ...registerFocusCommands(views, profilesView, services),
     new AgentAccess(context, services),
     singleTree,
+    redirectHiddenViews(views, services),
     offer,
     trouble,
     favorites,

@@ -111,6 +111,7 @@ export const diskUsage = {
   show: "showDiskUsage",
   menuOrder: 3,
   inline: true,
+  hasPreview: true,
 } satisfies Feature;
 
 export const entries = {

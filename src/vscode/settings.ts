@@ -3,6 +3,7 @@ import { type FeatureWith, type Interval, MAX_SECONDS } from "../features/featur
 
 export const SECTION = "clusterObserver";
 export const LIVE_TREES = "liveTrees";
+export const SINGLE_TREE = "singleTree";
 const CONFIRM_CELL_EDITS = "confirmCellEdits";
 export const UNDO_SIZE = "undo.maxSize";
 export const MARK_ON_DEBUG = "changes.markOnDebug";
@@ -19,7 +20,7 @@ export const settings = {
   /** rows of one page */
   pageSize: (): number => clamp(read("pageSize", MAX_PAGE_SIZE), 10, MAX_PAGE_SIZE),
   /** true: one tree of all systems, instead of a view for each */
-  singleTree: (): boolean => read<boolean>("singleTree", false),
+  singleTree: (): boolean => read<boolean>(SINGLE_TREE, true),
   /** whether the trees follow the servers of a profile */
   followsServer: (isProduction: boolean): boolean => {
     const value = read<string>(LIVE_TREES, "exceptProduction");

@@ -9,7 +9,7 @@ import { makeScratch, removeScratch } from "../../dev/workbench/cleanup";
 import { TIMEOUT_MS } from "../support/eventually";
 import { Tools } from "../systems/kafka/tools";
 import { ownServer, writer } from "../systems/redis/own-server";
-import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
+import { DEFAULT_SIDEBAR, type OpenedWorkbench, openWorkbench } from "../workbench/browser";
 import { withBroker } from "./broker";
 import { type BenchOptions, runParts } from "./options";
 import { alternate, planRounds, type Sample, type Side } from "./rounds";
@@ -67,6 +67,9 @@ export async function run(options: BenchOptions): Promise<object> {
         { system: "redis", url: redis.url },
       ];
       const settings = {
+        ...DEFAULT_SIDEBAR,
+        // A poll would run beside the work that is measured.
+        "clusterObserver.liveTrees": "never",
         "clusterObserver.profiles": [{ name: "bench", connections }],
         "workbench.editorAssociations": { "*.md": "vscode.markdown.preview.editor" },
       };
@@ -133,9 +136,9 @@ async function createSides(workbench: OpenedWorkbench) {
   return {
     inTree: (title: string, parent: string, names: string[]) => async () => {
       const name = names.shift() ?? "";
-      const view = await workbench.view(title, { alone: true });
-      await view.expand("bench", parent);
-      return measure((await view.row("bench", parent, name)).locator(".label-name"), name);
+      const view = await workbench.view("Clusters");
+      await view.expand(title, parent);
+      return measure((await view.row(title, parent, name)).locator(".label-name"), name);
     },
     inExplorer: (names: string[]) => async () => {
       const name = names.shift() ?? "";

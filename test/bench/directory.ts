@@ -47,16 +47,21 @@ async function timePage(observer: Observer, name: string, oldest: string): Promi
   let reading: DirectoryReading | undefined;
   let ms: number | undefined;
   return new Promise<Sample>((resolve, reject) => {
-    reading = new DirectoryReading(observer, directory, ({ snapshot, failure }) => {
-      if (failure) reject(failure);
-      if (!snapshot) return;
-      createFilesTab(snapshot)
-        .table(snapshot, view)
-        .then(({ rows }) => {
-          ms ??= performance.now() - begin;
-          if (rows[0]?.id === oldest) resolve({ ms, finalOrderMs: performance.now() - begin });
-        }, reject);
-    });
+    reading = new DirectoryReading(
+      observer,
+      directory,
+      ({ snapshot, failure }) => {
+        if (failure) reject(failure);
+        if (!snapshot) return;
+        createFilesTab(snapshot)
+          .table(snapshot, view)
+          .then(({ rows }) => {
+            ms ??= performance.now() - begin;
+            if (rows[0]?.id === oldest) resolve({ ms, finalOrderMs: performance.now() - begin });
+          }, reject);
+      },
+      { wantsSizes: true },
+    );
     reading.set({ paused: false });
   }).finally(() => reading?.dispose());
 }

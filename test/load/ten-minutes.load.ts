@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
-import { commands, TabInputWebview, window } from "vscode";
+import { commands, TabInputWebview, window, workspace } from "vscode";
 import { servers } from "../../dev/servers/shared";
 import { api, localProfile, setProfiles } from "../host/profiles";
 import { eventually } from "../support/eventually";
@@ -61,6 +61,8 @@ describe(`${MINUTES} minutes with ${ROWS} rows, three connections that refresh, 
     Number(/cmdstat_type:calls=(\d+)/.exec(await client.info("commandstats"))?.[1] ?? 0);
 
   async function openEverything(): Promise<void> {
+    // Each system gets its own share of the rows.
+    await workspace.getConfiguration("clusterObserver").update("singleTree", false, true);
     for (const id of systems) {
       await commands.executeCommand(`clusterObserver.${id}.focus`);
       await commands.executeCommand("list.collapseAll");

@@ -3,14 +3,13 @@ import { join } from "node:path";
 import { CHECKOUT_PLACES } from "../../dev/demo/checkout-workspace";
 import { localProfile } from "../../dev/demo/local-profile";
 import { REPOSITORY } from "../../dev/servers/folders";
-import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
+import { DEFAULT_SIDEBAR, type OpenedWorkbench, openWorkbench } from "../workbench/browser";
 import { CODE_FONT } from "./fonts";
 import { reduceToPalette } from "./palette-png";
 import type { Shop } from "./shop";
 
 /** Time for a view to follow a new size of the window. */
 export const LAYOUT_MS = 1_500;
-const TREE_ROW_HEIGHT = 22;
 
 /** The part of the window that a picture shows. */
 const AREAS = {
@@ -31,7 +30,7 @@ export function openWindow({ servers, workspace }: Shop, vsix: string): Promise<
     scale: 2,
     folder: workspace,
     settings: {
-      "clusterObserver.liveTrees": "exceptProduction",
+      ...DEFAULT_SIDEBAR,
       "clusterObserver.profiles": [{ ...local, search }, dev],
       "window.autoDetectColorScheme": false,
       "workbench.colorTheme": "Dark Modern",
@@ -45,19 +44,6 @@ export function openWindow({ servers, workspace }: Shop, vsix: string): Promise<
 /** Sizes the window so that a picture is about as wide as a store page. */
 export async function resize({ page }: OpenedWorkbench, height: number, width = 1_040): Promise<void> {
   await page.setViewportSize({ width, height });
-}
-
-/** Drags the lower border of a sidebar view so that it shows this many whole rows. */
-export async function fitView({ page }: OpenedWorkbench, title: string, rows: number): Promise<void> {
-  await page.waitForTimeout(LAYOUT_MS);
-  const view = page.locator(".sidebar .pane", { has: page.locator(".pane-header", { hasText: title }) });
-  const box = await view.locator(".pane-body").boundingBox();
-  if (!box) throw new Error(`The view ${title} is not visible.`);
-  const middle = box.x + box.width / 2;
-  await page.mouse.move(middle, box.y + box.height);
-  await page.mouse.down();
-  await page.mouse.move(middle, box.y + rows * TREE_ROW_HEIGHT, { steps: 4 });
-  await page.mouse.up();
 }
 
 /** Saves an area of the window as `media/pictures/<name>.png`, without notifications and with the pointer out of the way. */

@@ -6,7 +6,8 @@ import { LagPanel } from "../ui/lag-panel";
 import { LocksPanel } from "../ui/locks-panel";
 import { SearchPanel } from "../ui/search-panel";
 import type { OpenedWorkbench } from "../workbench/browser";
-import { fitView, LAYOUT_MS, resize, shoot } from "./camera";
+import type { TreeView } from "../workbench/tree-view";
+import { LAYOUT_MS, resize, shoot } from "./camera";
 import type { Shop } from "./shop";
 
 type Scene = (workbench: OpenedWorkbench, shop: Shop) => Promise<void>;
@@ -26,10 +27,18 @@ async function hideSidebar(workbench: OpenedWorkbench): Promise<void> {
     await workbench.runCommand("View: Toggle Primary Side Bar Visibility");
 }
 
+/** Shows the tree with only this path expanded. */
+async function openTree(workbench: OpenedWorkbench, ...path: string[]): Promise<TreeView> {
+  const view = await workbench.view("Clusters");
+  await view.find(path.slice(0, 1));
+  await view.press("Collapse All");
+  await view.expand(...path);
+  return view;
+}
+
 async function openOrders(workbench: OpenedWorkbench): Promise<SearchPanel> {
-  const view = await workbench.view("Kafka", { alone: true });
-  await view.expand("local", "Topics");
-  await (await view.row("local", "Topics", "orders")).locator(".monaco-icon-label").click();
+  const view = await openTree(workbench, "local", "Kafka", "Topics");
+  await (await view.row("local", "Kafka", "Topics", "orders")).locator(".monaco-icon-label").click();
   const panel = new SearchPanel(workbench);
   await panel.has("orders", (rows) => rows.length > 5);
   return panel;
@@ -45,35 +54,26 @@ export async function clear(workbench: OpenedWorkbench): Promise<void> {
 export const SCENES: Readonly<Record<string, Scene>> = {
   async trees(workbench) {
     await resize(workbench, 1_400, 1_400);
-    const [hdfs, redis, kafka] = [
-      await workbench.view("HDFS", { alone: true }),
-      await workbench.view("Redis"),
-      await workbench.view("Kafka"),
-    ];
-    await hdfs.expand("local", "data");
-    await redis.expand("local", "db0");
-    await kafka.expand("local", "Topics");
-    await (await kafka.row("local", "Topics", "clicks")).locator(".monaco-icon-label").click();
+    const view = await openTree(workbench, "local", "HDFS", "data");
+    await view.expand("local", "Redis", "db0");
+    await view.expand("local", "Kafka", "Topics");
+    await (await view.row("local", "Kafka", "Topics", "clicks")).locator(".monaco-icon-label").click();
     await new SearchPanel(workbench).has("clicks", (rows) => rows.length > 5);
     await resize(workbench, 830, 1_320);
-    await fitView(workbench, "HDFS", 6);
-    await fitView(workbench, "Redis", 9);
     await shoot(workbench, "trees", "window");
   },
 
   async browse(workbench) {
-    const view = await workbench.view("Redis", { alone: true });
-    await view.expand("local", "db0", "shop:");
-    await (await view.row("local", "db0", "shop:", "events")).locator(".monaco-icon-label").click();
+    const view = await openTree(workbench, "local", "Redis", "db0", "shop:");
+    await (await view.row("local", "Redis", "db0", "shop:", "events")).locator(".monaco-icon-label").click();
     await new SearchPanel(workbench).has("entries", (rows) => rows.length > 5);
     await resize(workbench, 606, 1_420);
     await shoot(workbench, "browse", "window");
   },
 
   async data(workbench) {
-    const view = await workbench.view("HDFS", { alone: true });
-    const warehouse = ["local", "data", "shop", "warehouse"];
-    await view.expand(...warehouse);
+    const warehouse = ["local", "HDFS", "data", "shop", "warehouse"];
+    const view = await openTree(workbench, ...warehouse);
     await view.menu([...warehouse, "orders"], "Open as Table");
     await workbench.panelFrame().locator(".data-cell").first().waitFor();
     await resize(workbench, 502, 1_580);
@@ -126,7 +126,6 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     await workbench.quickInput.answer("O-700042");
     await workbench.quickInput.says("payments");
     await workbench.quickInput.accept();
-    await panel.button("Search Values").click();
     await panel.has("the order in Redis", (rows) => rows.some((row) => row.includes("redis › db0")));
     await panel.button("Searched 4 places").waitFor();
     await resize(workbench, 400, 1_400);
@@ -144,9 +143,8 @@ export const SCENES: Readonly<Record<string, Scene>> = {
   },
 
   async keys(workbench) {
-    const view = await workbench.view("Redis", { alone: true });
-    await view.expand("local");
-    await view.menu(["local", "db0"], "Analyze Keys…");
+    const view = await openTree(workbench, "local", "Redis");
+    await view.menu(["local", "Redis", "db0"], "Analyze Keys…");
     await new SearchPanel(workbench).has("keys", (rows) => rows.some(([name]) => name === "shop:events"));
     await hideSidebar(workbench);
     await resize(workbench, 472);
@@ -162,9 +160,8 @@ export const SCENES: Readonly<Record<string, Scene>> = {
   },
 
   async edit(workbench) {
-    const view = await workbench.view("Redis", { alone: true });
-    await view.expand("dev", "db0", "shop:");
-    await view.menu(["dev", "db0", "shop:", "bestsellers"], "Delete…");
+    const view = await openTree(workbench, "dev", "Redis", "db0", "shop:");
+    await view.menu(["dev", "Redis", "db0", "shop:", "bestsellers"], "Delete…");
     await workbench.page.locator(".monaco-dialog-box").waitFor();
     await shoot(workbench, "edit", "dialog");
     await workbench.dialog("Cancel");

@@ -1,6 +1,7 @@
 // @needs redis kafka hdfs @core @window:core
 
 import { FIRST_LOOK } from "../../dev/demo/window";
+import { DEFAULT_SIDEBAR } from "../workbench/browser";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import { localSettings } from "./local-profile";
@@ -11,7 +12,7 @@ describe("the window that npm start opens", () => {
   before(async () => {
     workbench = await useSharedWindow({
       companion: FIRST_LOOK,
-      settings: localSettings(),
+      settings: { ...localSettings(), ...DEFAULT_SIDEBAR },
       viewport: { width: 1440, height: 900 },
     });
   });
@@ -24,7 +25,7 @@ describe("the window that npm start opens", () => {
     const { page } = workbench;
     await page.locator(".sidebar .composite.title").getByText("Cluster Observer").waitFor();
     await page.locator(".sidebar .monaco-list-row").filter({ hasText: "local" }).first().waitFor();
-    await page.locator(".sidebar .monaco-list-row").filter({ hasText: "db0" }).first().waitFor();
+    await page.locator(".sidebar .monaco-list-row").filter({ hasText: "Kafka" }).first().waitFor();
     await workbench.panelFrame().locator(".tile", { hasText: "Offline partitions" }).waitFor();
     await page.getByText("Find an ID everywhere").first().waitFor();
     await workbench.picture("first-look");

@@ -34,6 +34,8 @@ describe("trees beside a running program, without Refresh", () => {
     await redis.mset("cart:ada", "1", "cart:bob", "2");
     // Without CLIENT NO-TOUCH, reading a value leaves a trace in every version.
     await redis.acl("SETUSER", "default", "-client");
+    await redis.config("SET", "maxmemory", "1gb");
+    await redis.config("SET", "maxmemory-policy", "allkeys-lru");
     const cache = { system: "redis", url: `redis://127.0.0.1:${server.port}` };
     const profiles = [
       { name: "dev", connections: [cache] },
@@ -102,7 +104,7 @@ describe("trees beside a running program, without Refresh", () => {
     await redis.set("rider:7:profile", "7");
     await view.find(["dev", "db0", "rider:", "7:profile"]);
     await view.collapse("dev", "db0", "rider:");
-    await view.press("Filter Keys…");
+    await view.press("Go to Key…");
     await workbench.quickInput.answer("rider:42");
     await shows(view, /\nrider: 4 keys\n42: 2 keys\nprofile .*\ntrips .*\n420: 2 keys\nprofile .*\ntrips /);
     await workbench.picture("filtered-keys");
@@ -125,7 +127,7 @@ describe("trees beside a running program, without Refresh", () => {
     await fillBullQueue(port, { db: 1, failed: [{}, {}, {}, {}, {}], charge });
     await redis.mset("lock:payout-batch:2026-11:eu-central", randomUUID(), "lock:report", randomUUID());
     const view = await workbench.view("Profiles", { alone: true });
-    await shows(view, /\ndev.*\n(.* click to check\n){3}.*\nprod.*\n(.* not checked in production\n){3}/);
+    await shows(view, /\ndev.*\n(.* click to check\n){2}.*\nprod.*\n(.* not checked in production\n){2}/);
     await (await view.row("dev", "Locks")).click();
     assert.match(await workbench.dialog("Always Allow"), /marks it as recently used/);
     await shows(view, /\ndev.*\nConsumer Lag none found\nJobs 5 jobs failed\nLocks 2 leaked\n/);
@@ -188,8 +190,8 @@ describe("trees beside a running program, without Refresh", () => {
     const view = await workbench.view("Redis", { alone: true });
     await view.collapse("dev");
     await view.expand("prod", "db0");
-    await view.press("Filter Keys…");
-    await workbench.quickInput.answer("m*");
+    await view.press("Go to Key…");
+    await workbench.quickInput.pick("Filter the tree by “m*”", "m*");
     await shows(view, /\ndb0 .*\nmemo /);
     await (await view.row("prod", "db0", "memo")).locator(".label-name").click();
     const page = workbench.panelFrame();

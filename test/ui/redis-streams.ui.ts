@@ -280,7 +280,7 @@ describe("Redis streams, job queues, reports and channels in the workbench", () 
 
   it("opens Info with a summary, the slow log, and a HyperLogLog as its estimate", async () => {
     const openJson = async (name: string) => {
-      await (await view.row("mine", name)).locator(".monaco-icon-label").click();
+      await workbench.runCommand(`Redis: Show ${name}`);
       await workbench.panelFrame().getByRole("tab", { name, selected: true }).waitFor();
       await workbench.panelFrame().getByRole("button", { name: "Open as JSON" }).click();
     };
@@ -361,7 +361,7 @@ describe("Redis streams, job queues, reports and channels in the workbench", () 
         await workbench.quickInput.answer('{"title":"first"}');
         await workbench.dialog("Publish");
         await shows("first");
-        await (await view.row("mine", "Info")).locator(".monaco-icon-label").click();
+        await view.action("mine", "Show Server Metrics (Stats)");
         await workbench.page.locator(".tab.active", { hasText: "Server:" }).waitFor();
         await publish("news", "while hidden");
         await workbench.page.locator(".tab", { hasText: "news" }).click();

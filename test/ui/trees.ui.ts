@@ -82,11 +82,6 @@ describe("the trees in the workbench", () => {
     await view.expand("local", "Consumer Groups");
     await view.expand("local", "Brokers");
     await workbench.picture("kafka");
-    const acls = ["local", "Topics", "test_topic", "ACLs"];
-    await view.expand(...acls);
-    await view.find([...acls, "No authorizer"]);
-    await view.collapse(...acls);
-    await view.find(["local", "ACLs"]);
   });
 
   it("moves the age of a record, and keeps the selection and the tooltip of another", async () => {

@@ -80,6 +80,11 @@ function loadWatches(feature: string, state: Readonly<Record<string, unknown>>) 
   return watches.all.map(({ id, told }) => [id, told]);
 }
 
+/** The defaults that were changed on purpose. Each has an upgrade note. */
+const CHANGED_DEFAULTS: Readonly<Record<string, string>> = {
+  "clusterObserver.singleTree: boolean = false": "clusterObserver.singleTree: boolean = true",
+};
+
 describe("an upgrade", () => {
   let folder: string;
 
@@ -118,7 +123,7 @@ describe("an upgrade", () => {
         it(`keeps the ${kind}`, () => {
           const current = publicNames(manifest, systems)[kind];
           assert.deepEqual(
-            released.filter((name) => !current?.includes(name)),
+            released.filter((name) => !current?.includes(CHANGED_DEFAULTS[name] ?? name)),
             [],
           );
         });

@@ -22,6 +22,8 @@ export const TEST_SETTINGS: Settings = {
   "clusterObserver.timeout": 60,
   // What a test has written would appear at any moment, and move the target of a click.
   "clusterObserver.liveTrees": "never",
+  // A view for each system shows more rows of the one that a test is about.
+  "clusterObserver.singleTree": false,
   // No tooltips: a late one would cover the next target of a click.
   "workbench.hover.delay": 600_000,
   // A tree that refreshes or a panel that loads can take the focus, which would close the palette.
@@ -32,6 +34,12 @@ export const TEST_SETTINGS: Settings = {
   "workbench.experimental.modernUI": false,
   "workbench.reduceMotion": "on",
   "workbench.shadows": false,
+};
+
+/** The settings of a file that uses the sidebar as a new user gets it. */
+export const DEFAULT_SIDEBAR: Settings = {
+  "clusterObserver.singleTree": undefined,
+  "clusterObserver.liveTrees": undefined,
 };
 
 /** The settings of a file that reads tooltips. */

@@ -14,9 +14,12 @@ export interface Row {
   readonly last: boolean;
 }
 
-/** Finds a row by the labels from the root down to it. */
+/** Finds a row by the labels from the root down to it. The only profile of the single tree may be named too. */
 export function follow(rows: readonly Row[], path: readonly string[]): Row | undefined {
   const sorted = [...rows].sort((one, other) => one.index - other.index);
+  const [top] = sorted;
+  if (top?.label === "Overview" && top.description.split(" · ").includes(path[0] ?? ""))
+    return path.length > 1 ? follow(sorted, path.slice(1)) : top;
   let parent: Row | undefined;
   for (const label of path) {
     const above: Row | undefined = parent;

@@ -95,6 +95,11 @@ export class SharedWorkbench extends WorkbenchPage {
     return (await eventually(`the stored history of ${feature}`, read, (items) => items.some(accept))).find(accept);
   }
 
+  /** Runs a command by its ID, as a keybinding does. */
+  async execute(command: string, ...args: string[]): Promise<void> {
+    await this.driver.send("execute", command, ...args);
+  }
+
   /** Resolves when the setting is in effect. */
   async setUserSetting(key: string, value: Settings[string]): Promise<void> {
     await this.driver.send("configure", "Global", key, value);
@@ -103,7 +108,8 @@ export class SharedWorkbench extends WorkbenchPage {
   /** Activates the extension for the next file, as in a new window with these settings. */
   async start({ settings, workspaceSettings = {}, viewport = VIEWPORT }: SharedWindowOptions): Promise<void> {
     await this.page.setViewportSize(viewport);
-    await this.configure("Global", this.window.settingsFile, { ...QUIET, ...TEST_SETTINGS, ...settings });
+    const set = Object.entries({ ...QUIET, ...TEST_SETTINGS, ...settings }).filter(([, value]) => value !== undefined);
+    await this.configure("Global", this.window.settingsFile, Object.fromEntries(set));
     await this.configure("Workspace", WORKSPACE_SETTINGS, workspaceSettings);
     // VS Code's file watcher starts late, and may have missed what the test file has put into the folder.
     await this.driver.send("execute", "workbench.files.action.refreshFilesExplorer");

@@ -80,7 +80,9 @@ export class TreeView {
 
   /** Expands all rows on the path and waits for their children. */
   async expand(...path: string[]): Promise<void> {
-    for (let length = 1; length <= path.length; length++) await this.fold(path.slice(0, length), true);
+    const hasProfileRow = (await this.find(path.slice(0, 1))).label === path[0];
+    for (let length = hasProfileRow ? 1 : 2; length <= path.length; length++)
+      await this.fold(path.slice(0, length), true);
   }
 
   async collapse(...path: string[]): Promise<void> {
@@ -216,22 +218,30 @@ export class TreeView {
 
   /** Clicks one of the buttons in the view's title. */
   async press(title: string): Promise<void> {
-    const header = this.pane.locator(".pane-header");
-    await header.hover();
+    const header = await this.hoverTitle();
     // One event instead of a press and a release: VS Code can replace the buttons between the two, which loses the click.
-    await header.locator(`.actions .action-label[aria-label="${title}"]:visible`).dispatchEvent("click");
+    await header.locator(`.action-label[aria-label="${title}"]:visible`).dispatchEvent("click");
   }
 
-  /** Chooses an entry of the menu in the view's title. */
+  /** Runs an action of the view's title, from its menu unless it has a button. */
   async titleMenu(entry: string): Promise<void> {
-    const open = async () => {
-      const header = this.pane.locator(".pane-header");
-      const isMerged = !(await header.isVisible());
-      const title = isMerged ? this.page.locator(".sidebar .composite.title") : header;
-      await title.hover();
-      await title.locator(".codicon-toolbar-more:visible").click();
-    };
+    if ((await this.buttons()).includes(entry)) return this.press(entry);
+    const open = async () => (await this.hoverTitle()).locator(".codicon-toolbar-more:visible").click();
     await repeatUntil(`opening the menu for ${entry}`, open, () => tryChooseFromMenu(this.page, entry));
+  }
+
+  /** The buttons in the view's title, without the one for its menu. */
+  async buttons(): Promise<string[]> {
+    const buttons = (await this.hoverTitle()).locator(".action-label.codicon:not(.codicon-toolbar-more):visible");
+    return buttons.evaluateAll((all) => all.map((one) => one.getAttribute("aria-label") ?? ""));
+  }
+
+  /** A view that is alone in the sidebar shares its title. */
+  private async hoverTitle(): Promise<Locator> {
+    const header = this.pane.locator(".pane-header");
+    const title = (await header.isVisible()) ? header : this.page.locator(".sidebar .composite.title");
+    await title.hover();
+    return title;
   }
 
   /** Calls `visit` with the visible rows, then scrolls from top to bottom, until `visit` returns a value. */

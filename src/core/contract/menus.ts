@@ -26,6 +26,8 @@ interface FixedRow {
   readonly segment: string;
   /** the field without which a connection does not have this row */
   readonly needs?: string;
+  /** The kind of the rows below it. The palette lists their edits only if a connection has the needed field. */
+  readonly childKind?: string;
 }
 
 /** “Export…”, “Import…” and “Copy To…” of a system. */

@@ -154,6 +154,8 @@ export interface GoTo {
   readonly placeholder: string;
   /** finds links in terminals and logs, with the flag `g`; each match is passed to `parse` */
   readonly link?: RegExp;
+  /** True: its box also offers to filter the tree, and takes the place of the command `System.filter`. */
+  readonly canFilter?: true;
   /**
    * The address below `root`, or why there is none. Never asks the server.
    * @param values of the connection, which may name a default such as a database
@@ -425,12 +427,15 @@ export interface Node {
 /**
  * The pages that rows open.
  * - "entries": the table of a collection's entries.
- * - "search": the Search panel with the row's content.
+ * - "search": the records, documents or rows of a topic, collection or table.
+ * - "keys": the table of the keys in a database or below a prefix.
+ * - "directory": the files of a directory.
+ * - "lag": Consumer Lag, at the row's group if it is one.
  * - "listTable": the connection's `LIST_TAB`.
  * - "queues": what `Session.readQueue` or `Session.pages` reads at the row's address.
  * - "serverTab": the tab of the server's page that the row's path names.
  */
-export type NodePage = "entries" | "search" | "listTable" | "queues" | "serverTab";
+export type NodePage = "entries" | "search" | "keys" | "directory" | "lag" | "listTable" | "queues" | "serverTab";
 
 /** The detail of a row in the API, the command line and MCP. */
 export const getApiDetail = (node: Pick<Node, "detail" | "apiDetail"> | undefined): readonly Text[] | undefined =>

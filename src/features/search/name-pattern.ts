@@ -1,4 +1,4 @@
-// The patterns of the editor's key search, which are those of “Filter Keys”.
+// The patterns of the editor's key search, which are those of the tree's filter.
 import { shown } from "../../core/bytes";
 import type { SearchFilter } from "../../core/contract/search";
 import { textGlobber } from "../../core/names/matcher";

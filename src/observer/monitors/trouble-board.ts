@@ -98,6 +98,8 @@ export class TroubleBoard {
           connection: connectionAddress(connection),
           result: this.find(topic, connection) ?? this.explain(topic, connection, mayPoll),
         }));
+      // Most servers have no job queues. The summary of lag has the same source, and says what was not read.
+      if (topic === "jobs" && !all.some(({ result }) => "rows" in result && result.rows > 0)) return [];
       return summarizeTrouble(topic, all) ?? [];
     });
   }

@@ -100,7 +100,7 @@ export const kafka: System = {
     fixedRows: {
       showBrokers: { segment: "brokers" },
       showSchemas: { segment: "schemas", needs: "registry.url" },
-      showConnectors: { segment: "connectors", needs: "connect.url" },
+      showConnectors: { segment: "connectors", needs: "connect.url", childKind: "kafka.connector" },
       showAcls: { segment: "acls" },
     },
     crowded: { "topic ": ["open", "changeConfig", "addPartitions"], "(partition|group) ": ["skipRecord"] },

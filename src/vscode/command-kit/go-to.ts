@@ -1,7 +1,8 @@
 import { commands as editorCommands, l10n, type QuickPickItem, window } from "vscode";
 import { type Address, child, connectionAddress, formatAddress, parseAddress, root } from "../../core/address";
-import type { GoTo } from "../../core/contract/system";
+import type { GoTo, Suggestion } from "../../core/contract/system";
 import type { Text } from "../../core/text";
+import { addFilterChoice, type BoxChoice } from "../../observer/names/filter-choice";
 import { type NameChoice, orderChoices } from "../../observer/names/name-choices";
 import type { Observer } from "../../observer/observer";
 import { findSystem } from "../../systems/index";
@@ -37,9 +38,16 @@ export function goToCommands(views: readonly ClusterView[], services: Services):
       commands[`${id}.${way.id}`] = async (row?: Row) => {
         const top = addressOfTarget(row) ?? (await pick());
         const boxTitle = `${title}: ${localize(way.title)}`;
+        const filter = way.canFilter && ((typed: string) => view.showMatches(typed, top));
         const address =
           top &&
-          (await askAddress(services.observer, way, root(top.profile, top.connection), boxTitle, getSelectedText()));
+          (await askAddress(
+            services.observer,
+            { ...way, filter },
+            root(top.profile, top.connection),
+            boxTitle,
+            getSelectedText(),
+          ));
         if (address) await show(view, address);
       };
     }
@@ -102,13 +110,13 @@ export async function show(view: ClusterView, address: Address): Promise<Row> {
 const PAUSE = 150;
 
 interface PlaceItem extends QuickPickItem {
-  readonly choice: NameChoice;
+  readonly choice: BoxChoice;
 }
 
-const toAddress = (choice?: NameChoice): Address | undefined =>
-  choice?.state === "invalid" || choice?.state === "missing" ? undefined : choice?.address;
+const toAddress = (choice?: BoxChoice): Address | undefined =>
+  choice && "address" in choice && choice.state !== "missing" ? choice.address : undefined;
 
-function markChoice(choice: NameChoice): string | undefined {
+function markChoice(choice: BoxChoice): string | undefined {
   if (choice.state === "invalid") return escapeMarkup(localize(choice.problem));
   if (choice.state === "missing") return l10n.t("Nothing with this name was found.");
   return choice.state === "new" ? l10n.t("It will be created.") : undefined;
@@ -116,11 +124,12 @@ function markChoice(choice: NameChoice): string | undefined {
 
 /**
  * Asks for a name below a connection and suggests existing ones. If nothing matches, the box stays open with what was
- * typed. Resolves with the address of something that exists or `mayBeNew`, or with undefined when the user cancels.
+ * typed. Resolves with the address of something that exists or `mayBeNew`, or with undefined when the user cancels
+ * or chooses the `filter`.
  */
 export function askAddress(
   observer: Observer,
-  way: GoTo & { readonly mayBeNew?: boolean },
+  way: GoTo & { readonly mayBeNew?: boolean; readonly filter?: (typed: string) => Promise<void> },
   top: Address,
   title: string,
   value = "",
@@ -146,11 +155,15 @@ export function askAddress(
   };
   // Suggestions are optional: a failing server is reported when the user accepts a name.
   const suggest = (signal: AbortSignal) => observer.suggest(top, way.id, box.value, signal).catch(() => []);
-  const showChoices = (choices: readonly NameChoice[]): void => {
+  const listChoices = (typed: NameChoice | undefined, suggestions: readonly Suggestion[]): readonly BoxChoice[] => {
+    const choices = orderChoices(typed, suggestions);
+    return way.filter ? addFilterChoice(typed, choices) : choices;
+  };
+  const showChoices = (choices: readonly BoxChoice[]): void => {
     isComplete = true;
     box.busy = false;
     box.items = choices.map((choice) => ({
-      label: escapeMarkup(choice.label),
+      label: escapeMarkup(choice.state === "filter" ? l10n.t("Filter the tree by “{0}”", choice.label) : choice.label),
       description: markChoice(choice),
       alwaysShow: true,
       choice,
@@ -166,18 +179,18 @@ export function askAddress(
   const changed = (): void => {
     const signal = restart();
     const typed = parseTyped();
-    showChoices(orderChoices(typed, []));
+    showChoices(listChoices(typed, []));
     isComplete = false;
     box.busy = true;
     timer = setTimeout(async () => {
       const [known, suggestions] = await Promise.all([lookUp(typed, signal).catch(() => typed), suggest(signal)]);
-      if (!signal.aborted) showChoices(orderChoices(known, suggestions));
+      if (!signal.aborted) showChoices(listChoices(known, suggestions));
     }, PAUSE);
   };
   /** Finds what Enter means while the list is not complete. A whole name does not wait for the suggestions. */
-  const findFirst = async (signal: AbortSignal): Promise<NameChoice | undefined> => {
+  const findFirst = async (signal: AbortSignal): Promise<BoxChoice | undefined> => {
     const typed = await verify(parseTyped(), signal);
-    if (toAddress(typed)) return typed;
+    if (way.filter || toAddress(typed)) return listChoices(typed, [])[0];
     const choices = orderChoices(typed, await suggest(signal));
     if (signal.aborted) return undefined;
     showChoices(choices);
@@ -190,18 +203,28 @@ export function askAddress(
   return new Promise((resolve, reject) => {
     const accept = async (): Promise<void> => {
       // Enter may arrive with the active item of an earlier list.
-      const active = isComplete ? box.items.find((item) => item === box.activeItems[0])?.choice : undefined;
+      const listed = box.items.find((item) => item === box.activeItems[0])?.choice;
+      const active = isComplete || listed?.state === "filter" ? listed : undefined;
       if (!active && !box.value) return;
       const signal = restart();
       box.busy = true;
       try {
-        const chosen = await (active ? verify(active, signal) : findFirst(signal));
+        const chosen =
+          active?.state === "filter" ? active : await (active ? verify(active, signal) : findFirst(signal));
         if (signal.aborted) return;
+        if (chosen?.state === "filter") {
+          resolve(way.filter?.(chosen.label).then(() => undefined));
+          return box.hide();
+        }
         if (toAddress(chosen)) {
           resolve(toAddress(chosen));
           return box.hide();
         }
-        showChoices(box.items.map(({ choice }) => (choice.label === chosen?.label ? chosen : choice)));
+        showChoices(
+          box.items.map(({ choice }) =>
+            choice.state !== "filter" && choice.label === chosen?.label ? chosen : choice,
+          ),
+        );
         // The refused name stays active, so that another Enter cannot choose a different one by accident.
         box.activeItems = box.items.filter(({ choice }) => choice === chosen);
       } catch (error) {
@@ -212,7 +235,8 @@ export function askAddress(
     };
     box.title = title;
     box.value = value;
-    box.placeholder = l10n.t("{0} (for example {1})", localize(way.help), way.placeholder);
+    const help = l10n.t("{0} (for example {1})", localize(way.help), way.placeholder);
+    box.placeholder = way.filter ? l10n.t("A part or pattern filters the tree. {0}", help) : help;
     box.ignoreFocusOut = true;
     box.onDidChangeValue(changed);
     box.onDidAccept(() => void accept());

@@ -4,13 +4,14 @@ import { shown } from "../../core/bytes";
 import type { Connection } from "../../core/contract/system";
 import { Failure } from "../../core/failure";
 import { systems } from "../../systems/index";
-import { type Command, requireRow } from "../command-kit/command";
+import { addressOfTarget, type Command, requireRow } from "../command-kit/command";
 import { copyValue } from "../command-kit/copy-value";
 import { linkTo } from "../links/uri-handler";
 import { copy } from "../notifications";
 import type { Services } from "../services";
-import { SECTION, settings } from "../settings";
+import { SECTION, SINGLE_TREE, settings } from "../settings";
 import { offerTest } from "../setup/offer-test";
+import { buildPageCommand } from "../tree/clicks";
 import { type ClusterView, viewAt } from "../tree/cluster-view";
 import { addressOfRow, connectionOf, type Row } from "../tree/rows";
 import { openDocument, toUri } from "../uris";
@@ -24,9 +25,9 @@ export function titleCommands(view: ClusterView, { maximized }: Services): Recor
   return {
     ...Object.fromEntries(toggles),
     [`${id}.refresh`]: () => view.refresh(),
-    [`${id}.filter`]: () => view.askFilter(),
+    [`${id}.filter`]: (row?: Row) => view.askFilter(addressOfTarget(row)),
     [`${id}.clearFilter`]: () => view.setFilter(undefined),
-    [`${id}.maximize`]: () => maximized.set(id),
+    [`${id}.maximize`]: () => (settings.singleTree() ? view.revealSystem(true) : maximized.set(id)),
   };
 }
 
@@ -41,6 +42,14 @@ export function rowCommands(views: readonly ClusterView[], services: Services): 
   const onRow: Record<string, (row: Row) => Promise<void> | void> = {
     open,
     openAsJson: open,
+    openFolder: async (row: Row) => {
+      const page = row.type === "node" && buildPageCommand(row.node);
+      if (!page) return;
+      await Promise.all([
+        requireView(row).expand(row),
+        commands.executeCommand(page.command, ...(page.arguments ?? [])),
+      ]);
+    },
     openToSide: async (row: Row) => openDocument(toUri(addressOfRow(row)), { preview: false, viewColumn: -2 }),
     refreshNode: (row: Row) => requireView(row).refresh(row),
     retry: (row: Row) => requireView(row).refresh(row),
@@ -65,7 +74,7 @@ export function rowCommands(views: readonly ClusterView[], services: Services): 
     ...Object.fromEntries(Object.entries(onRow).map(([id, run]) => [id, (row?: Row) => run(requireRow(row))])),
     restoreViews: () => services.maximized.set(undefined),
     showView: () => showView(services),
-    toggleSingleTree: () => toggleSetting("singleTree"),
+    toggleSingleTree: () => toggleSetting(SINGLE_TREE),
     refreshAll: () => {
       for (const view of views) view.refresh();
     },
@@ -75,10 +84,12 @@ export function rowCommands(views: readonly ClusterView[], services: Services): 
 
 export const copyName = (name: string) => copy(name, l10n.t("Copied: {0}", shown(name)));
 
-/** Toggles a setting, so that the choice holds in every window. */
+/** Toggles a setting, so that the choice holds in every window. A value in the workspace would override that, and is toggled instead. */
 async function toggleSetting(name: string): Promise<void> {
   const configuration = workspace.getConfiguration(SECTION);
-  await configuration.update(name, !configuration.get<boolean>(name), ConfigurationTarget.Global);
+  const { Global, Workspace } = ConfigurationTarget;
+  const target = configuration.inspect(name)?.workspaceValue === undefined ? Global : Workspace;
+  await configuration.update(name, !configuration.get<boolean>(name), target);
 }
 
 const setContext = (key: string, value: boolean | string) =>
@@ -98,8 +109,12 @@ export function setProfileContexts({ observer, profiles, maximized }: Services):
   const hasProfiles = profiles.all.length + profiles.problems.length > 0;
   void setContext("noProfiles", !hasProfiles);
   void setContext("hasConnections", connections.length > 0);
-  for (const { id } of systems) {
+  for (const { id, menus } of systems) {
     void setContext(`${id}.shown`, hasConnection(connections, { id }) && "forConnections");
+    for (const { segment, needs } of Object.values(menus?.fixedRows ?? {})) {
+      const isSetUp = ({ system, values }: Connection) => system === id && needs && values[needs];
+      if (needs) void setContext(`${id}.has.${segment}`, connections.some(isSetUp));
+    }
   }
   // This comes last, so that all views appear at once. `scripts/manifest-views.ts` says why.
   void setContext("hasProfiles", hasProfiles);

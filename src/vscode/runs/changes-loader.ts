@@ -1,4 +1,5 @@
 import { type Disposable, type Uri, window } from "vscode";
+import { LAST_RESULT_KEY } from "../../connections/stored";
 import type { Address } from "../../core/address";
 import type { MarkState } from "../../observer/changes/current-mark";
 import type { EditorCheckpoints, LastRun } from "../checkpoints/editor-checkpoints";
@@ -7,6 +8,7 @@ import type { Reports } from "../edits/reports";
 import type { FeatureHost } from "../panels/frame/context";
 import type { EditorMark } from "../panels/pages/changes/editor-mark";
 import { SECTION } from "../settings";
+import { ContextFlag } from "../status-item";
 import { findSelectedLaunch } from "./last-run";
 
 const NO_MARK: MarkState = { phase: "none" };
@@ -18,6 +20,7 @@ export class ChangesLoader {
   private checkpoints?: Promise<EditorCheckpoints>;
   private loading?: Promise<EditorMark>;
   private loaded?: EditorMark;
+  private readonly canClear = new ContextFlag("canClearMark");
 
   constructor(
     private readonly host: FeatureHost,
@@ -32,6 +35,7 @@ export class ChangesLoader {
 
   /** Registers the commands and the panel. */
   start(): Disposable[] {
+    this.updateContext();
     return [
       ...register(this.host.services, {
         markNow: async (target?: Target | Uri) => {
@@ -40,7 +44,10 @@ export class ChangesLoader {
         },
         markAndAsk: async (target?: Target | Uri) => (await this.load()).markTarget(target, true),
         showChanges: async (target?: Target | Uri) => (await this.load()).showTarget(target),
-        clearMark: async () => (await this.load()).clear(),
+        clearMark: async () => {
+          (await this.load()).clear();
+          this.updateContext();
+        },
         saveCheckpoint: async () => (await this.loadCheckpoints()).save(),
         restoreCheckpoint: async () => (await this.loadCheckpoints()).restore(),
         deleteCheckpoints: async () => (await this.loadCheckpoints()).delete(),
@@ -70,9 +77,17 @@ export class ChangesLoader {
         const { phase, mark } = current.state;
         if (mark && phase === "comparing" && !wasComparing) this.onCompare(mark.places);
         wasComparing = phase === "comparing";
+        this.updateContext();
       });
       return this.loaded;
     });
     return this.loading;
+  }
+
+  /** “Clear Mark” also deletes the result that was stored before a reload. */
+  private updateContext(): void {
+    this.canClear.set(
+      this.state.phase !== "none" || this.host.extension.workspaceState.get(LAST_RESULT_KEY) !== undefined,
+    );
   }
 }

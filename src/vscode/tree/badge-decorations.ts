@@ -1,15 +1,5 @@
 // Draws badges as file decorations, which VS Code removes without a repaint of their rows.
-import {
-  Disposable,
-  EventEmitter,
-  FileDecoration,
-  l10n,
-  ThemeColor,
-  ThemeIcon,
-  type TreeItem,
-  Uri,
-  window,
-} from "vscode";
+import { Disposable, EventEmitter, FileDecoration, l10n, ThemeIcon, type TreeItem, Uri, window } from "vscode";
 import type { Badge, Badges } from "./badges";
 
 /** Not the scheme of documents, whose tabs would get the badge too. */
@@ -21,8 +11,8 @@ const toRowUri = (id: string): Uri => Uri.from({ scheme: SCHEME, path: `/${Buffe
 export function registerBadges(badges: Badges): Disposable {
   const changed = new EventEmitter<Uri[] | undefined>();
   const decorations: Record<Badge, FileDecoration> = {
-    added: new FileDecoration("A", l10n.t("Added"), new ThemeColor("charts.green")),
-    changed: new FileDecoration("M", l10n.t("Changed"), new ThemeColor("textLink.foreground")),
+    added: new FileDecoration("+", l10n.t("Added")),
+    changed: new FileDecoration("•", l10n.t("Changed")),
   };
   return Disposable.from(
     changed,

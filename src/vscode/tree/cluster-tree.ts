@@ -14,6 +14,7 @@ import { systemClock } from "../../core/deadline";
 import { nothingAt } from "../../core/failure";
 import type { Profiles } from "../../observer/profiles";
 import type { Sessions } from "../../observer/sessions";
+import { connectionLabel } from "../../systems/index";
 import { toAbortSignal } from "../notifications";
 import { settings } from "../settings";
 import { AutoExpansion } from "./auto-expansion";
@@ -47,6 +48,8 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
   /** the connections that the window started with */
   private readonly initial: ReadonlySet<Connection>;
   private visible = true;
+  /** The IDs of the profiles whose rows are collapsed in the single tree. */
+  private readonly collapsedProfiles = new Set<string>();
   /** number of running calls of `withoutRepaint` */
   private revealing = 0;
   private readonly afterReveal: (() => void)[] = [];
@@ -173,9 +176,29 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
 
   setVisible(visible: boolean): void {
     this.visible = visible;
-    for (const branch of this.branches.values()) branch.setVisible(visible);
+    for (const [row, branch] of this.branches) branch.setVisible(this.isInSight(row));
     this.ages.setVisible(visible);
     this.reportExpanded();
+  }
+
+  /** The rows below a collapsed profile stay expanded, but stop reading. */
+  setProfileExpanded(id: string, isExpanded: boolean): void {
+    if (this.collapsedProfiles.has(id) !== isExpanded) return;
+    if (isExpanded) this.collapsedProfiles.delete(id);
+    else this.collapsedProfiles.add(id);
+    this.setVisible(this.visible);
+  }
+
+  /** Each layout has its own expanded rows. After a repaint, VS Code asks for the children of those in the new one. */
+  changeLayout(): void {
+    this.collapsedProfiles.clear();
+    for (const branch of this.branches.values()) branch.collapsed();
+    this.reportExpanded();
+    this.changed.fire(undefined);
+  }
+
+  private isInSight(row: Row): boolean {
+    return this.visible && !this.collapsedProfiles.has(connectionOf(row).profile.id);
   }
 
   expanded(row: Row): void {
@@ -346,7 +369,10 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     const { profile, name, system } = connection;
     const known = this.profiles.byId(profile.id);
     return {
-      label: name === system ? profile.name : `${profile.name} › ${name}`,
+      // The single tree has no title for each system, which would name it and its filter.
+      ...(settings.singleTree()
+        ? { label: connectionLabel(connection), filter: this.filterText }
+        : { label: name === system ? profile.name : `${profile.name} › ${name}` }),
       state: this.sessions.state(connection),
       color: known?.color,
       production: known?.production ?? false,
@@ -390,7 +416,7 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
         const expanded = [...this.branches.keys()].filter((one) => isWithin(one, child) && this.isVisiblyExpanded(one));
         this.autoExpansion.addMoved(child, expanded);
       },
-      visible: () => this.visible,
+      visible: () => this.isInSight(parent),
       changed: (changed) => {
         this.prune(changed);
         this.changed.fire(changed);
@@ -440,10 +466,11 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
   }
 
   /** Whether the row and all rows above it are expanded. */
-  private isVisiblyExpanded(row: ParentRow): boolean {
-    return (
-      (this.branches.get(row)?.unfolded ?? false) && (row.type === "connection" || this.isVisiblyExpanded(row.parent))
-    );
+  isVisiblyExpanded(row: ParentRow): boolean {
+    if (!this.branches.get(row)?.unfolded) return false;
+    return row.type === "node"
+      ? this.isVisiblyExpanded(row.parent)
+      : !this.collapsedProfiles.has(row.connection.profile.id);
   }
 
   /** Repaints the delayed rows and those whose overlay has changed, without a request to the server. */

@@ -8,7 +8,7 @@ import {
   window,
 } from "vscode";
 import { connectionKey } from "../../connections/session-pool";
-import type { Address } from "../../core/address";
+import { type Address, containsAddress } from "../../core/address";
 import type { Connection, System } from "../../core/contract/system";
 import type { Observer } from "../../observer/observer";
 import { localize } from "../localize";
@@ -17,7 +17,8 @@ import { ClusterTree } from "./cluster-tree";
 import { ExpandedRows } from "./expanded-rows";
 import { guardFirstLoad } from "./first-load";
 import { formatAge } from "./items";
-import { addressOfRow, connectionOf, isRow, type Overlay, type Row } from "./rows";
+import { onDidChangeLayout } from "./layout";
+import { addressOfRow, type ConnectionRow, connectionOf, isRow, type Overlay, type ParentRow, type Row } from "./rows";
 import type { TreeServices } from "./tree-services";
 
 type HostedRow = { readonly type: string };
@@ -65,7 +66,12 @@ export class ClusterView implements Disposable {
       { dispose: services.maximized.onDidChange(() => this.updateTitle()) },
       ...this.showIn(this.view),
       { dispose: profiles.onDidChange(() => this.tree.reload()) },
-      { dispose: overlay.onDidChange(() => this.setBadge(settings.singleTree() ? undefined : overlay.badge())) },
+      { dispose: overlay.onDidChange(() => this.updateBadge()) },
+      onDidChangeLayout(() => {
+        void services.maximized.set(undefined);
+        this.tree.changeLayout();
+        this.updateBadge();
+      }),
     ];
   }
 
@@ -145,7 +151,7 @@ export class ClusterView implements Disposable {
   }
 
   /** Asks for the filter; an empty one shows everything again. */
-  async askFilter(): Promise<void> {
+  async askFilter(place?: Address): Promise<void> {
     const { title, filter: what, filterHelp } = this.system;
     const filter = await window.showInputBox({
       title: `${title}: ${localize(what)}`,
@@ -155,7 +161,16 @@ export class ClusterView implements Disposable {
       value: this.tree.filter,
       ignoreFocusOut: true,
     });
-    if (filter !== undefined) await this.setFilter(filter);
+    if (filter !== undefined) await this.showMatches(filter, place);
+  }
+
+  /** Sets the filter, and expands the connection that it was asked for, since a collapsed one would show no effect. */
+  async showMatches(filter: string, place?: Address): Promise<void> {
+    const asked = place && this.tree.roots().find((row) => containsAddress(addressOfRow(row), place));
+    const root = asked ?? this.findRootInUse();
+    // VS Code would lose the row if the filter repainted it during the reveal.
+    if (filter && root && (asked || this.tree.mayExpandUnasked(root.connection))) await this.expandToItems(root);
+    await this.setFilter(filter);
   }
 
   async setFilter(filter: string | undefined): Promise<void> {
@@ -182,12 +197,38 @@ export class ClusterView implements Disposable {
     if (this.isVisible && (await this.tree.isInExpandedLevel(address, signal))) await this.reveal(address, signal);
   }
 
-  /** Reveals a connection that the user has just added, and expands it where that is allowed. */
+  /** Reveals a connection that the user has just added, and expands it where that is allowed and hides no other. */
   async revealNew(connection: Connection): Promise<void> {
     await this.services.maximized.set(undefined);
     const row = this.tree.roots().find((root) => root.connection === connection);
-    const expand = this.tree.mayExpandUnasked(connection);
+    const hasRoom = !settings.singleTree() || this.services.observer.connections().length === 1;
+    const expand = hasRoom && this.tree.mayExpandUnasked(connection);
     if (row) await this.tree.withoutRepaint(() => this.host.reveal(row, { select: false, expand }));
+  }
+
+  /** Reveals this system in the single tree: its selected row, or else the connection that is in use. */
+  async revealSystem(focus: boolean): Promise<void> {
+    const row = this.selected[0] ?? this.findRootInUse();
+    const expand = row?.type === "connection" && this.tree.mayExpandUnasked(row.connection);
+    if (row) await this.tree.withoutRepaint(() => this.host.reveal(row, { select: focus, focus, expand }));
+  }
+
+  async expand(row: ParentRow): Promise<void> {
+    if (this.tree.isVisiblyExpanded(row)) return;
+    await this.tree.withoutRepaint(() => this.host.reveal(row, { select: false, expand: true }));
+  }
+
+  /** Expands a connection, and also its first database or list unless the user has expanded one. */
+  private async expandToItems(root: ConnectionRow): Promise<void> {
+    await this.expand(root);
+    const rows = (await this.tree.branch(root).rows()).filter((row) => row.type === "node");
+    const list = rows.find(({ node: { opens } }) => opens === "keys" || opens === "listTable");
+    if (list && !rows.some((row) => this.tree.isVisiblyExpanded(row))) await this.expand(list);
+  }
+
+  private findRootInUse(): ConnectionRow | undefined {
+    const roots = this.tree.roots();
+    return roots.find((root) => this.tree.isVisiblyExpanded(root)) ?? roots[0];
   }
 
   private updateTitle(): void {
@@ -198,7 +239,8 @@ export class ClusterView implements Disposable {
       .join(" · ");
   }
 
-  private setBadge(badge: ReturnType<Overlay["badge"]>): void {
+  private updateBadge(): void {
+    const badge = settings.singleTree() ? undefined : this.overlay.badge();
     const { badge: shown } = this.view;
     if (badge?.value !== shown?.value || badge?.tooltip !== shown?.tooltip) this.view.badge = badge;
   }

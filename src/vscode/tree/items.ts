@@ -1,36 +1,16 @@
-import {
-  type Command,
-  l10n,
-  MarkdownString,
-  ThemeColor,
-  ThemeIcon,
-  TreeItem,
-  TreeItemCollapsibleState,
-  version,
-} from "vscode";
+import { l10n, MarkdownString, ThemeColor, ThemeIcon, TreeItem, TreeItemCollapsibleState, version } from "vscode";
 import type { Color } from "../../connections/profile-fields";
 import type { ConnectionState } from "../../connections/session-pool";
 import { findMapping } from "../../core/address-mapping";
 import { shown } from "../../core/bytes";
-import type { Fact, Node, NodePage, Tone } from "../../core/contract/system";
+import type { Fact, Node, Tone } from "../../core/contract/system";
 import { type Failure, type FailureCode, formatReason, isFailure } from "../../core/failure";
 import { count, duration, text } from "../../core/text";
-import { listTable } from "../../features/features";
 import { readableName } from "../../observer/readable-name";
 import type { Sessions } from "../../observer/sessions";
 import { localize, localizeAll } from "../localize";
-import { SECTION } from "../settings";
-import {
-  type FormChoice,
-  PRESERVE_FOCUS,
-  PREVIEW,
-  SHOW_ENTRIES,
-  SHOW_QUEUES,
-  SHOW_SEARCH,
-  SHOW_SERVER,
-  toUri,
-} from "../uris";
 import { supportsChildIds } from "./child-ids";
+import { buildClick } from "./clicks";
 import type { StaleRows } from "./live-rows";
 import {
   addressOfRow,
@@ -51,6 +31,7 @@ export interface ConnectionLook {
   readonly color: Color | undefined;
   readonly production: boolean;
   readonly endpoint: string;
+  readonly filter?: string;
   /** true: it starts expanded */
   readonly isExpanded?: boolean;
 }
@@ -72,6 +53,7 @@ export function buildTreeItem(row: Row, look: (row: ParentRow) => ConnectionLook
       : row.type === "node"
         ? nodeItem(row.node, editable(row), extra)
         : noteItem(row);
+  if (row.type === "node") item.command = buildClick(row);
   // Without an ID, VS Code identifies a row by its label and its parent.
   if (HAS_CHILD_IDS || row.type === "connection") item.id = rowId(row);
   return item;
@@ -89,6 +71,7 @@ function connectionItem(look: ConnectionLook, mark: string, extra: Extra = {}): 
   const failure = look.state.state === "failed" && stateWords(look.state);
   const progress = look.state.state === "connecting" && stateWords(look.state);
   const parts = [
+    look.filter && l10n.t("filter: {0}", look.filter),
     verdict.trouble,
     failure,
     look.endpoint,
@@ -148,7 +131,6 @@ function nodeItem(node: Node, mark: string, extra: Extra = {}): TreeItem {
   const color = tone ? TONES[tone] : node.iconColor;
   item.iconPath = new ThemeIcon(extra.icon ?? node.icon, color ? new ThemeColor(color) : undefined);
   item.contextValue = [buildContextValue(node) + mark, extra.marks ?? ""].join(" ").trimEnd();
-  item.command = buildClick(node);
   const role = node.role ? localize(node.role) : "";
   item.accessibilityInformation = { label: [role, label, item.description].filter(Boolean).join(", ") };
   return item;
@@ -368,23 +350,4 @@ export function failureTooltip(failure: Failure): MarkdownString {
     if (part) markdown.appendMarkdown(`${wrappable(localize(part))}\n\n`);
   }
   return markdown;
-}
-
-const PAGE_COMMANDS: Record<NodePage, string> = {
-  entries: SHOW_ENTRIES,
-  search: SHOW_SEARCH,
-  listTable: `${SECTION}.${listTable.show}`,
-  queues: SHOW_QUEUES,
-  serverTab: SHOW_SERVER,
-};
-
-/** A click expands an expandable row, unless it has a command. Its document is opened by its inline action or menu. */
-function buildClick({ address, opens, readable, expandable, collectionType }: Node): Command | undefined {
-  const title = l10n.t("Open");
-  // Only for `vscode.open` does VS Code distinguish click, Space, Enter and double click; options would override that.
-  if (!opens)
-    return readable && !expandable ? { command: "vscode.open", title, arguments: [toUri(address)] } : undefined;
-  const form: FormChoice[] = collectionType ? [{ clicked: collectionType }] : [];
-  // The focus stays in the tree, so that keys such as Ctrl+C still apply to the clicked row.
-  return { command: PAGE_COMMANDS[opens], title, arguments: [toUri(address), PRESERVE_FOCUS, PREVIEW, ...form] };
 }

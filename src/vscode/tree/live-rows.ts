@@ -10,7 +10,17 @@ import type { Branch } from "./branch";
 import { AGE_TICK_MS } from "./moving-ages";
 import { PaintBudget } from "./paint-budget";
 import { RowChanges } from "./row-changes";
-import { addressOfRow, type ConnectionRow, connectionOf, isWithin, keepJoined, type Row, rowId } from "./rows";
+import {
+  addressOfRow,
+  type ConnectionRow,
+  connectionOf,
+  isFolder,
+  isWithin,
+  keepJoined,
+  type NodeRow,
+  type Row,
+  rowId,
+} from "./rows";
 
 /** Milliseconds without a confirmation after which rows show their age. */
 export const STALE_MS = 20_000;
@@ -186,8 +196,10 @@ export class LiveRows {
     if (this.isDelayed) return;
     this.changes = new RowChanges();
     if (rows.length === 0) return;
-    context.badges.set([...changes.added].map(rowId), "added");
-    for (const [isSum, some] of groupBy(changed, ({ node }) => node.expandable))
+    // A folder would flicker with each lock that comes and goes, and its count already shows a change.
+    const isItem = ({ node }: NodeRow) => !isFolder(node);
+    context.badges.set([...changes.added].filter(isItem).map(rowId), "added");
+    for (const [isSum, some] of groupBy(changed.filter(isItem), ({ node }) => node.expandable))
       context.badges.set(some.map(rowId), "changed", isSum);
     context.repaint(rows);
   }

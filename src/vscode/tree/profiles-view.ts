@@ -13,7 +13,6 @@ import {
 } from "vscode";
 import type { Problem, Profile } from "../../connections/profile";
 import type { ConnectionState } from "../../connections/session-pool";
-import { connectionAddress } from "../../core/address";
 import { same } from "../../core/collections/same";
 import type { Connection } from "../../core/contract/system";
 import { duration } from "../../core/text";
@@ -22,6 +21,7 @@ import { localize } from "../localize";
 import { SECTION } from "../settings";
 import { PRESERVE_FOCUS, SHOW_SERVER } from "../uris";
 import type { ClusterView } from "./cluster-view";
+import { checkConnectionsIn } from "./connection-checks";
 import { guardFirstLoad } from "./first-load";
 import { connectionIcon, connectionVerdict, failureTooltip, stateWords } from "./items";
 import { buildOverviewCommand, buildOverviewItem } from "./overview-row";
@@ -39,9 +39,6 @@ export type Pane = Pick<TreeView<unknown>, "visible" | "onDidChangeVisibility">;
 
 type ViewRow = ProfileRow | SummaryRow;
 
-/** milliseconds between checks of the open connections while the view is visible */
-const CHECK_INTERVAL = 15_000;
-
 /** The profiles, the live state of each connection, and what is wrong in the settings. */
 export class ProfilesView implements TreeDataProvider<ViewRow>, Disposable {
   private readonly changed = new EventEmitter<SummaryRow[] | undefined>();
@@ -49,7 +46,6 @@ export class ProfilesView implements TreeDataProvider<ViewRow>, Disposable {
   private readonly subscriptions: readonly Disposable[];
   private readonly listTrouble: (profile: Profile) => readonly TroubleRow[];
   private shownExtras: readonly (Extra | undefined)[] = [];
-  private checkTimer: NodeJS.Timeout | undefined;
   /** When a row was last selected, by `performance.now()`. */
   usedAt = 0;
   readonly panes: readonly Pane[];
@@ -74,14 +70,13 @@ export class ProfilesView implements TreeDataProvider<ViewRow>, Disposable {
       { dispose: observer.onDidChangeState(refresh) },
       ...views.map(({ overlay }) => ({ dispose: overlay.onDidChange(() => this.repaint()) })),
       { dispose: profiles.onDidChange(refresh) },
-      view.onDidChangeVisibility(({ visible }) => this.setVisible(visible)),
+      checkConnectionsIn(view, observer),
       view.onDidChangeSelection(({ selection: [row] }) => {
         if (row) this.usedAt = performance.now();
         if (row?.type === "profileConnection") void services.maximized.passTo(row.connection.system);
       }),
       welcome,
     ];
-    this.setVisible(view.visible);
   }
 
   getChildren(row?: ViewRow): ViewRow[] {
@@ -97,7 +92,7 @@ export class ProfilesView implements TreeDataProvider<ViewRow>, Disposable {
 
   getTreeItem(row: ViewRow): TreeItem {
     if (row.type === "overview") return buildOverviewItem(row, this.services.profiles.all);
-    if (row.type === "trouble") return buildTroubleItem(row);
+    if (row.type === "trouble") return buildTroubleItem(row.summary);
     return profileTreeItem(
       row,
       this.services.observer,
@@ -118,23 +113,7 @@ export class ProfilesView implements TreeDataProvider<ViewRow>, Disposable {
     this.changed.fire(undefined);
   }
 
-  private setVisible(visible: boolean): void {
-    clearInterval(this.checkTimer);
-    this.checkTimer = visible ? setInterval(() => this.checkConnections(), CHECK_INTERVAL) : undefined;
-  }
-
-  /** One cheap request per open connection. The observer notifies the view when one has failed. */
-  private checkConnections(): void {
-    const { observer } = this.services;
-    const { signal } = new AbortController();
-    for (const connection of observer.connections()) {
-      if (observer.state(connection).state !== "connected") continue;
-      observer.check(connectionAddress(connection), signal).catch(() => {});
-    }
-  }
-
   dispose(): void {
-    clearInterval(this.checkTimer);
     for (const subscription of [...this.subscriptions, this.changed]) subscription.dispose();
   }
 }
@@ -183,7 +162,7 @@ function connectionItem(connection: Connection, profile: Profile, state: Connect
   return item;
 }
 
-function profileItem(profile: Profile): TreeItem {
+export function profileItem(profile: Profile): TreeItem {
   const item = new TreeItem(profile.name, TreeItemCollapsibleState.Expanded);
   item.id = profile.id;
   // Without a command, a click would collapse the row, which also stops its checks.

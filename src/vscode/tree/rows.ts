@@ -45,6 +45,10 @@ export const isRow = (row: { readonly type: string }): row is Row => ["connectio
 
 export const isParent = (row: Row): row is ParentRow => row.type !== "note";
 
+/** Whether a row only groups others, as a directory or a prefix does. A topic or a table is an item with parts. */
+export const isFolder = ({ expandable, readable, opens }: Node): boolean =>
+  expandable && !readable && opens !== "search";
+
 /** Whether a row is `top`, or is below it. */
 export const isWithin = (row: Row, top: Row): boolean =>
   row === top || (row.type !== "connection" && isWithin(row.parent, top));

@@ -3,40 +3,46 @@ import {
   type DataTransfer,
   type Disposable,
   EventEmitter,
-  l10n,
   type TreeDataProvider,
   type TreeItem,
   TreeItemCollapsibleState,
+  type TreeView,
   window,
 } from "vscode";
 import type { Profile } from "../../connections/profile";
 import { same } from "../../core/collections/same";
-import { connectionLabel } from "../../systems/index";
 import { SECTION, settings } from "../settings";
 import type { ClusterView } from "./cluster-view";
+import { checkConnectionsIn } from "./connection-checks";
 import { guardFirstLoad } from "./first-load";
-import { formatAge } from "./items";
+import { onDidChangeLayout } from "./layout";
 import { combinedBadge } from "./overlays";
-import { buildOverviewItem } from "./overview-row";
-import { type Pane, type ProfileRow, profileRows, profileTreeItem } from "./profiles-view";
+import { isPageRow, type PageRow, PageRows } from "./page-rows";
+import { type ProfileRow, profileRows, profileTreeItem } from "./profiles-view";
 import { connectionOf, isRow, type Row } from "./rows";
 import type { TreeServices } from "./tree-services";
-import { buildTroubleItem, type SummaryRow, type TroubleRow, type TroubleRows } from "./trouble-rows";
+import type { TroubleRows } from "./trouble-rows";
 
-type AnyRow = ProfileRow | SummaryRow | Row;
+type AnyRow = ProfileRow | PageRow | Row;
 
-/** The view of the setting `singleTree`: profile › system › data. The rows below a profile are those of the systems' trees. */
+const getProfile = (row: AnyRow): Profile | undefined => (row.type === "profile" ? row.profile : undefined);
+
+/**
+ * The default sidebar. Each profile has the rows of its pages, and then its connections, which come from the systems'
+ * trees. The only profile has no row of its own.
+ */
 export class SingleTree implements TreeDataProvider<AnyRow>, Disposable {
   private readonly changed = new EventEmitter<AnyRow | AnyRow[] | undefined>();
   readonly onDidChangeTreeData = this.changed.event;
-  readonly pane: Pane;
+  readonly pane: TreeView<AnyRow>;
+  private readonly pages: PageRows;
   private readonly subscriptions: readonly Disposable[];
-  private readonly listTrouble: (profile: Profile) => readonly TroubleRow[];
+  private readonly startChecks: (profile: Profile) => void;
 
   constructor(
     private readonly views: readonly ClusterView[],
     private readonly services: TreeServices,
-    private readonly trouble: TroubleRows,
+    trouble: TroubleRows,
   ) {
     const view = window.createTreeView(`${SECTION}.tree`, {
       treeDataProvider: guardFirstLoad(this),
@@ -50,66 +56,53 @@ export class SingleTree implements TreeDataProvider<AnyRow>, Disposable {
       },
     });
     this.pane = view;
-    const updateTitle = () => {
-      const filtered = views.filter(({ tree }) => tree.filter);
-      const filters = filtered.map(({ system, tree }) => l10n.t("{0} filter: {1}", system.title, `${tree.filter}`));
-      const ages = views.map(({ system, tree: { stale } }) =>
-        formatAge(stale && { ...stale, name: `${stale.name} › ${system.title}` }),
-      );
-      view.description = [filters.join(", "), ...ages].filter(Boolean).join(" · ");
-      // The activity bar adds up the badges of hidden views, too.
-      const badge = settings.singleTree() ? combinedBadge(views.map(({ overlay }) => overlay)) : undefined;
-      if (!same(badge, view.badge)) view.badge = badge;
-    };
-    this.listTrouble = trouble.showIn(view, (row) => (row.type === "profile" ? row.profile : undefined));
+    this.pages = new PageRows(services.profiles, views, trouble);
+    this.startChecks = trouble.showIn(view, getProfile);
+    const repaintPages = () => void this.repaintPages();
     this.subscriptions = [
       view,
-      { dispose: trouble.onDidChange((rows) => void this.repaint(rows)) },
       this.changed,
+      checkConnectionsIn(view, services.observer),
+      view.onDidExpandElement(({ element }) => this.setExpanded(getProfile(element), true)),
+      view.onDidCollapseElement(({ element }) => this.setExpanded(getProfile(element), false)),
+      onDidChangeLayout(() => this.updateBadge()),
+      { dispose: trouble.onDidChange(repaintPages) },
       ...views.flatMap((one) => [
         ...one.showIn(view),
-        { dispose: one.overlay.onDidChange(updateTitle) },
-        { dispose: one.tree.onDidChangeAge(updateTitle) },
-        one.tree.onDidChangeTreeData((rows) => {
-          updateTitle();
-          this.changed.fire(rows);
-        }),
+        { dispose: one.overlay.onDidChange(() => this.updateBadge()) },
+        { dispose: one.tree.onDidChangeAge(repaintPages) },
+        one.tree.onDidChangeTreeData((rows) => this.changed.fire(rows)),
       ]),
     ];
   }
 
   getChildren(row?: AnyRow): AnyRow[] | Promise<AnyRow[]> {
-    if (!row) return [...this.trouble.listOverviews(), ...profileRows(this.services.profiles)];
+    if (!row)
+      return profileRows(this.services.profiles).flatMap((one) =>
+        one.type === "profile" && !this.hasProfileRows ? this.listBelow(one.profile) : one,
+      );
     if (isRow(row)) return this.findView(row)?.tree.getChildren(row) ?? [];
-    if (row.type !== "profile") return [];
-    const roots = this.views.flatMap(({ tree }) => tree.roots());
-    const connections = row.profile.connections.flatMap(
-      ({ name, profile }) =>
-        roots.find(({ connection }) => connection.profile.id === profile.id && connection.name === name) ?? [],
-    );
-    return [...this.listTrouble(row.profile), ...connections];
+    return row.type === "profile" && !isPageRow(row) ? this.listBelow(row.profile) : [];
   }
 
   getParent(row: AnyRow): AnyRow | undefined {
     if (!isRow(row)) return undefined;
     if (row.type !== "connection") return row.parent;
     const profile = this.services.profiles.byId(row.connection.profile.id);
-    return profile && { type: "profile", profile };
+    return profile && this.hasProfileRows ? { type: "profile", profile } : undefined;
   }
 
   getTreeItem(row: AnyRow): TreeItem {
-    if (row.type === "overview") return buildOverviewItem(row, this.services.profiles.all);
-    if (row.type === "trouble") return buildTroubleItem(row);
+    if (isPageRow(row)) return this.pages.getTreeItem(row);
     if (!isRow(row)) return profileTreeItem(row, this.services.observer);
     const view = this.findView(row);
     if (!view) throw new Error(`No view for ${connectionOf(row).system}`);
     const item = view.tree.getTreeItem(row);
     // Menus cannot tell the system from the view here.
     item.contextValue += ` system:${view.system.id}`;
-    if (row.type !== "connection") return item;
-    item.label = connectionLabel(row.connection);
-    item.accessibilityInformation = { label: l10n.t("connection {0}, {1}", item.label, `${item.description}`) };
-    if (!view.tree.isRestored(row)) item.collapsibleState = TreeItemCollapsibleState.Collapsed;
+    // The rows of one system would push the others out of sight.
+    if (row.type === "connection" && !view.tree.isRestored(row) && this.services.observer.connections().length > 1)
+      item.collapsibleState = TreeItemCollapsibleState.Collapsed;
     return item;
   }
 
@@ -117,9 +110,31 @@ export class SingleTree implements TreeDataProvider<AnyRow>, Disposable {
     return (isRow(row) && this.findView(row)?.tree.resolveTreeItem(item, row, token)) || item;
   }
 
-  private async repaint(rows: SummaryRow[] | undefined): Promise<void> {
+  private get hasProfileRows(): boolean {
+    return this.services.profiles.all.length > 1;
+  }
+
+  private listBelow(profile: Profile): AnyRow[] {
+    this.startChecks(profile);
+    this.setExpanded(profile, true);
+    const roots = this.views.flatMap(({ tree }) => tree.roots());
+    return [...this.pages.list(profile), ...roots.filter(({ connection }) => connection.profile.id === profile.id)];
+  }
+
+  private setExpanded(profile: Profile | undefined, isExpanded: boolean): void {
+    if (profile) for (const { tree } of this.views) tree.setProfileExpanded(profile.id, isExpanded);
+  }
+
+  private async repaintPages(): Promise<void> {
     await Promise.all(this.views.map(({ tree }) => tree.waitForReveal()));
-    this.changed.fire(rows);
+    const rows = this.pages.takeChanged();
+    if (rows?.length !== 0) this.changed.fire(rows);
+  }
+
+  /** The activity bar adds up the badges of hidden views, too. */
+  private updateBadge(): void {
+    const badge = settings.singleTree() ? combinedBadge(this.views.map(({ overlay }) => overlay)) : undefined;
+    if (!same(badge, this.pane.badge)) this.pane.badge = badge;
   }
 
   private findView(row: Row): ClusterView | undefined {

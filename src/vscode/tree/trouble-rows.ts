@@ -109,6 +109,10 @@ export class TroubleRows implements Disposable {
     });
   }
 
+  findSummary({ id }: Profile, topic: TroubleTopic): TroubleSummary | undefined {
+    return this.rows.get(id)?.find(({ summary }) => summary.topic === topic)?.summary;
+  }
+
   private listTroubles({ id, connections }: Profile): ProfileTrouble[] {
     const failures = connections.flatMap((connection): ProfileTrouble[] => {
       const state = this.services.observer.state(connection);
@@ -129,7 +133,7 @@ export class TroubleRows implements Disposable {
     const isSidebarOpen = this.systemViews.some(({ view }) => view.visible);
     const isShown = ({ id }: Profile) => visible.has(id) || (isSidebarOpen && !this.collapsed.has(id));
     const shown = settings.followsServer(false) ? profiles.all.filter(isShown) : [];
-    if (shown.length && !settings.singleTree()) this.openForCollapsedViews(shown);
+    if (shown.length) this.openForHiddenViews(shown);
     this.board?.setPolled(shown.filter(mayPoll).map(({ id }) => id));
     const isConnected = ({ connections }: Profile) =>
       connections.some((one) => observer.state(one).state === "connected");
@@ -138,8 +142,8 @@ export class TroubleRows implements Disposable {
     this.load().catch((error: unknown) => report(error, log));
   }
 
-  /** Opens the connections that a view would have opened if it were expanded, since only open ones are checked. */
-  private openForCollapsedViews(shown: readonly Profile[]): void {
+  /** Opens the connections that a system's view would have opened if it were visible, since only open ones are checked. */
+  private openForHiddenViews(shown: readonly Profile[]): void {
     for (const connection of this.systemViews.flatMap(({ view, tree }) =>
       view.visible ? [] : tree.listSelfOpening(),
     )) {
@@ -189,8 +193,7 @@ const mayPoll = ({ production }: Profile): boolean => settings.followsServer(pro
 /** More gaps than these are left to the panel. */
 const MAX_GAPS = 5;
 
-export function buildTroubleItem({ summary }: TroubleRow): TreeItem {
-  const { topic, level, words, gaps, target } = summary;
+export function buildTroubleItem({ topic, level, words, gaps, target }: TroubleSummary): TreeItem {
   const item = new TreeItem(localize(TOPICS[topic].label));
   item.description = localizeAll(words);
   item.iconPath = buildLevelIcon(level, TOPICS[topic].icon);

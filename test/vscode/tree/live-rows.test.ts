@@ -65,7 +65,7 @@ class Server {
 
   toNode(label: string): Node | undefined {
     const part = this.items.get(label);
-    const look = { kind: "fake.item", icon: "", expandable: true, readable: false };
+    const look = { kind: "fake.item", icon: "", expandable: true, readable: !label.endsWith(":") };
     return part && { ...look, address: child(TOP, label), label, detail: [part] };
   }
 }
@@ -137,7 +137,7 @@ describe("a tree that follows its server", () => {
     assert.deepEqual([await rowsAfter(), view.repainted], ["b c+", ["top"]]);
   });
 
-  it("takes the badge from a folder that keeps changing, until it was quiet", async () => {
+  it("takes the badge from a topic that keeps changing, until it was quiet", async () => {
     const { server, view, rowsAfter } = await openTree("a");
     const seen: string[] = [];
     for (const [index, pause] of [0, 0, 0, 0, MINUTE].entries()) {
@@ -146,6 +146,14 @@ describe("a tree that follows its server", () => {
       seen.push(await rowsAfter());
     }
     assert.deepEqual([seen, view.repainted.length], [["a~", "a~", "a", "a", "a~"], 5]);
+  });
+
+  it("gives no badge to a folder that appears or changes", async () => {
+    const { server, rowsAfter } = await openTree("a");
+    server.set("lock:", count(1));
+    assert.equal(await rowsAfter(), "a lock:");
+    server.set("lock:", count(2));
+    assert.equal(await rowsAfter(), "a lock:");
   });
 
   it("sends nothing while it is hidden, and catches up at once", async () => {

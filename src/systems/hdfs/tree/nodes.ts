@@ -50,6 +50,7 @@ function nodeAt(address: Address, name: string, status: FileStatus): Node {
     detail: [...main, ...modified],
     icon: unfinishedUpload(name) === undefined ? KINDS[status.type].icon : "cloud-upload",
     expandable: status.type === "directory",
+    ...(status.type === "directory" && { opens: "directory" }),
     readable: status.type === "file",
     hasBytes: status.type === "file",
     ...(status.type === "file" && status.length !== undefined ? { size: Number(status.length) } : {}),

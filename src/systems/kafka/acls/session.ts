@@ -1,9 +1,10 @@
 import type { Address } from "../../../core/address";
 import type { Page, Session } from "../../../core/contract/system";
-import { Failure } from "../../../core/failure";
+import { Failure, orFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import type { RunCall } from "../call-context";
 import { parseTarget } from "../target";
+import { lacksAuthorizer } from "./authorizer";
 import { AclBrowser } from "./browser";
 import { linkEditDenials, linkLagDenials, withDenialLink } from "./denials";
 import { aclsNode } from "./nodes";
@@ -11,17 +12,22 @@ import { isInAcls, listAncestors, toAclAddress } from "./target";
 
 /**
  * Adds `acls` to a session. A broker logs each denied request, so ACLs are requested only for their own addresses, and
- * are never polled.
+ * are never polled. A tree has no rows for them if the cluster has no authorizer.
  */
 export function withAcls<
   S extends Session & Required<Pick<Session, "probe" | "readValue" | "search" | "edits" | "lag">>,
 >(session: S, run: RunCall): S {
   const acls = new AclBrowser(run);
+  let hasNoAcls: boolean | undefined;
   const own = {
     async children(parent, request, signal) {
       if (isInAcls(parent)) return acls.list(parent, request, signal);
       const page = await withDenialLink(parent, session.children(parent, request, signal));
-      return request.isTree && page.next === undefined ? appendAclsRow(parent, page) : page;
+      if (!request.isTree) return page;
+      if (hasNoAcls === undefined || (request.refresh && parent.path.length === 0))
+        hasNoAcls = (await run(signal, ({ cluster }) => lacksAuthorizer(cluster)).catch(orFailure(signal))) === true;
+      if (hasNoAcls) return withoutAclRows(page);
+      return page.next === undefined ? appendAclsRow(parent, page) : page;
     },
     async probe(levels, signal) {
       const signals = await session.probe(levels, signal);
@@ -46,6 +52,12 @@ export function withAcls<
     isInAcls(address) ? acls : session;
   return { ...session, ...own };
 }
+
+/** A group without members has nothing else to expand. */
+const withoutAclRows = (page: Page): Page => ({
+  ...page,
+  nodes: page.nodes.map((node) => (node.hasTreeRows && !node.expandable ? { ...node, hasTreeRows: false } : node)),
+});
 
 function appendAclsRow(parent: Address, page: Page): Page {
   const target = parseTarget(parent);

@@ -62,6 +62,7 @@ function groupNode(call: CallContext, group: GroupListing): Node {
     ...(tone ? { tone } : {}),
     expandable: state !== "Empty" && state !== "Dead",
     hasTreeRows: true,
+    opens: "lag",
     readable: true,
     role: text("consumer group"),
   };

@@ -44,6 +44,7 @@ export function listNode(call: CallContext, is: keyof typeof LISTS, detail?: Tex
     icon,
     expandable: true,
     ...(is === "topics" && { opens: "listTable" }),
+    ...(is === "groups" && { opens: "lag" }),
     readable: false,
     role,
   };

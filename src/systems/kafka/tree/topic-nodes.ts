@@ -242,6 +242,7 @@ export function partitionNode(
     apiDetail: detail,
     detail: [...(trouble ? [trouble] : []), recordsText(maxRecords, gapless.has(topic))],
     icon: "layers",
+    opens: "search",
     ...(trouble ? { tone: isLed(partition) ? "warning" : "error" } : {}),
     expandable: true,
     readable: true,

@@ -86,5 +86,14 @@ export const keyName = (escaped: string): string =>
  */
 export const declareKeys = (help: Text, parse: GoTo["parse"] = parseName) => ({
   filter: text("Filter Keys…"),
-  goTo: [{ id: "goToKey", title: text("Go to Key…"), help, placeholder: "app:user:42", parse }],
+  goTo: [
+    {
+      id: "goToKey",
+      title: text("Go to Key…"),
+      help,
+      placeholder: "app:user:42",
+      parse,
+      canFilter: true,
+    } satisfies GoTo,
+  ],
 });

@@ -271,7 +271,7 @@ export class NameTree {
       expandable: true,
       readable: false,
       role: text("namespace"),
-      ...(this.options.hasKeyTables && { opens: "search" }),
+      ...(this.options.hasKeyTables && { opens: "keys" }),
     };
   }
 }

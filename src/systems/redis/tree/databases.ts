@@ -29,6 +29,7 @@ export function databaseNode(root: Address, db: number, home: number, keys: KeyC
     icon: "database",
     ...(keys.keys === 0 ? { tone: "muted" as const } : {}),
     expandable: true,
+    opens: "keys",
     readable: false,
     role: text("database"),
   };

@@ -50,7 +50,7 @@ interface PanelOptions<S> {
   /** What the panel shows first when it is opened from a row of the tree. */
   wanted?(address: Address): InitialChoices | Promise<InitialChoices>;
   /** What it shows first for the further arguments of its command. It takes the place of `wanted` and `whole`. */
-  flagged?(flags: readonly unknown[]): InitialChoices;
+  flagged?(flags: readonly unknown[], address: Address): InitialChoices;
   /** what it shows first when it is opened for a whole connection; absent: the user's last choices */
   readonly whole?: InitialChoices;
   /** what it shows for a `Shortcut` that is live */
@@ -87,7 +87,7 @@ export function addPanel<S>(context: FeatureContext, feature: Feature, options: 
     async (target?: Target | Uri, ...flags: unknown[]) => {
       const address = givenAddress(target) ?? (await pick(system));
       if (!address) return;
-      const choices = options.flagged?.(flags) ?? (wanted ? await wanted(address) : options.whole);
+      const choices = options.flagged?.(flags, address) ?? (wanted ? await wanted(address) : options.whole);
       if (flags.includes(PREVIEW)) panels.showClicked(address, choices, flags.includes(PRESERVE_FOCUS));
       else panels.show(address, choices, flags.includes(PRESERVE_FOCUS));
     };

@@ -4,7 +4,7 @@ import type { DiskSnapshot } from "../../../../features/disk-usage/disk-task";
 import { diskUsage as feature } from "../../../../features/features";
 import { localize } from "../../../localize";
 import { copy } from "../../../notifications";
-import { openDocument, SHOW_ROWS, toUri } from "../../../uris";
+import { openDocument, PREVIEW, SHOW_ROWS, toUri } from "../../../uris";
 import type { FeatureContext } from "../../frame/context";
 import { addPanel } from "../../frame/feature";
 import { NO_ROWS } from "../../frame/kind";
@@ -16,16 +16,21 @@ import { createFilesTab } from "./files-tab";
 import { GO_UP, writeHeading } from "./heading";
 import { copyPath, listOffers, type OfferContext } from "./offers";
 import { createOpenFilesTab } from "./open-files-tab";
-import { DirectoryReading, type DirectorySnapshot, hasData, TABS } from "./reading";
+import { DirectoryReading, type DirectorySnapshot, type DirectoryStart, hasData, TABS } from "./reading";
+import { SizeRequests } from "./size-requests";
 
 /** The page of a directory. Its feature keeps the ID of Disk Usage, which commands and stored tabs contain. */
 export function activateDirectory(context: FeatureContext): void {
+  const sizes = new SizeRequests();
   const panels: Panels<DirectorySnapshot> = addPanel(context, feature, {
-    kind: createPage({ ...context, showTab: (directory, tab) => panels.show(directory, { tab }) }, (from, to) =>
+    kind: createPage({ ...context, showTab: (directory, tab) => panels.show(directory, { tab }) }, sizes, (from, to) =>
       panels.navigate(from, to),
     ),
     noConnection: text("No profile has an HDFS connection."),
-    flagged: (flags) => ({ tab: flags.includes(SHOW_ROWS) ? TABS.rows : TABS.files }),
+    flagged(flags, directory) {
+      if (!flags.includes(PREVIEW)) sizes.request(directory);
+      return { tab: flags.includes(SHOW_ROWS) ? TABS.rows : TABS.files };
+    },
   });
 }
 
@@ -41,19 +46,20 @@ const ROWS_TAB: PageTab<DirectorySnapshot> = {
 
 function createPage(
   context: OfferContext,
+  sizes: SizeRequests,
   navigate: (from: Address, to: Address) => boolean,
 ): TabbedKind<DirectorySnapshot> {
   const { services, editor, reveal } = context;
   /** Passes measurements from a directory's page to that of the next directory, by its address. */
-  const starts = new Map<string, Partial<DiskSnapshot>>();
-  const goTo = (from: Address, to: Address, start: Partial<DiskSnapshot> = {}): void => {
+  const starts = new Map<string, DirectoryStart>();
+  const goTo = (from: Address, to: Address, start: DirectoryStart = {}): void => {
     starts.set(formatAddress(to), start);
     if (!navigate(from, to)) starts.delete(formatAddress(to));
   };
-  const goUp = (from: Address, depth: number, snapshot?: DiskSnapshot): void => {
+  const goUp = (from: Address, depth: number, snapshot?: DirectorySnapshot): void => {
     const { path } = child(from);
     const start = path.slice(depth).reduce<DiskSnapshot | undefined>((below) => below?.parent, snapshot);
-    goTo(from, { ...from, path: path.slice(0, depth) }, start);
+    goTo(from, { ...from, path: path.slice(0, depth) }, { ...start, wantsSizes: snapshot?.wantsSizes });
   };
   const remove = async (entry: Address): Promise<void> => {
     const edit = findEdit(services.observer, entry, "delete");
@@ -65,7 +71,7 @@ function createPage(
     perAddress: true,
     subscribe(directory, { listener }) {
       const key = formatAddress(directory);
-      const start = starts.get(key);
+      const start = { wantsSizes: sizes.take(directory), ...starts.get(key) };
       starts.delete(key);
       const edits = editor.onDidEdit((changed) => {
         reading.showEdited(changed);
@@ -73,9 +79,11 @@ function createPage(
         const inside = changed.filter((one) => containsAddress(directory, one)).map((one) => formatAddress(one));
         if (inside.length && !inside.includes(key)) services.documents.refresh(toUri(directory));
       });
-      const reading: DirectoryReading = new DirectoryReading(services.observer, directory, listener, start, () =>
-        edits.dispose(),
-      );
+      const reading: DirectoryReading = new DirectoryReading(services.observer, directory, listener, start, () => {
+        edits.dispose();
+        forget();
+      });
+      const forget = sizes.add(directory, reading);
       return reading;
     },
     async createGrid(directory, post) {
@@ -115,7 +123,7 @@ function createPage(
         await listOffers(context, directory, snapshot)
           .find(({ id }) => id === action)
           ?.run();
-      else if (action === "enter") goTo(directory, address, { parent: snapshot });
+      else if (action === "enter") goTo(directory, address, { parent: snapshot, wantsSizes: snapshot?.wantsSizes });
       else if (action === "open") await openDocument(toUri(address));
       else if (action === "reveal") await reveal(address);
       else if (action === "copyPath") await copyPath(address);

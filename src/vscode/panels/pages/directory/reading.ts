@@ -53,8 +53,12 @@ type SideStates = { readonly [Name in keyof SideValues]?: ReadState<SideValues[N
 export interface DirectorySnapshot extends DiskSnapshot, SideStates {
   /** True once the user has chosen Rows or Columns. */
   readonly readsData: boolean;
+  /** True once the user has asked for sizes, here or in the directory that the page showed before. */
+  readonly wantsSizes?: boolean;
   readonly reading: Pick<DirectoryReading, "measure" | "readAllFooters" | "listOpenFiles">;
 }
+
+export type DirectoryStart = Partial<DiskSnapshot> & Pick<DirectorySnapshot, "wantsSizes">;
 
 /** Whether the page has the tabs Rows and Columns. */
 export const hasData = (snapshot?: DirectorySnapshot): boolean =>
@@ -70,16 +74,18 @@ export class DirectoryReading implements PanelSubscription<DirectorySnapshot> {
   private isHidden = true;
   private isOutdated = false;
   private readsData = false;
+  private wantsSizes: boolean;
   private maxFooters = MAX_FOOTERS;
 
-  /** @param start what the page has read before the user went up or down to this directory */
+  /** The `DirectoryStart` has what the page has read before the user went up or down to this directory. */
   constructor(
     private readonly observer: Observer,
     private readonly directory: Address,
     private readonly listener: (state: MonitorState<DirectorySnapshot>) => void,
-    start: Partial<DiskSnapshot> = {},
+    { wantsSizes = false, ...start }: DirectoryStart = {},
     private readonly onDispose?: () => void,
   ) {
+    this.wantsSizes = wantsSizes;
     this.measurement = start.measurement ?? this.createMeasurement();
     this.scan = new PausableScan({
       task: createDiskTask({ ...start, measurement: this.measurement }),
@@ -126,8 +132,15 @@ export class DirectoryReading implements PanelSubscription<DirectorySnapshot> {
     else this.refresh();
   }
 
+  /** Measures the subdirectories from now on, except in production. */
+  includeSizes(): void {
+    this.wantsSizes = true;
+    if (this.measurement.onlyLists) this.refresh();
+  }
+
   /** Measures the subdirectories once, also in production. */
   measure(): void {
+    this.wantsSizes = true;
     this.restart(new Measurement(this.observer.diskUsage, this.directory));
   }
 
@@ -151,7 +164,7 @@ export class DirectoryReading implements PanelSubscription<DirectorySnapshot> {
 
   private createMeasurement(): Measurement {
     const { observer, directory } = this;
-    const onlyLists = observer.profiles.byId(directory.profile)?.production ?? true;
+    const onlyLists = !this.wantsSizes || (observer.profiles.byId(directory.profile)?.production ?? true);
     return new Measurement(observer.diskUsage, directory, { onlyLists });
   }
 
@@ -165,8 +178,8 @@ export class DirectoryReading implements PanelSubscription<DirectorySnapshot> {
   private update(): void {
     if (!this.isHidden) this.startDue();
     const { snapshot, ...state } = this.scan.state;
-    const { readsData, sides } = this;
-    this.state = { ...state, snapshot: snapshot && { ...snapshot, ...sides, readsData, reading: this } };
+    const { readsData, wantsSizes, sides } = this;
+    this.state = { ...state, snapshot: snapshot && { ...snapshot, ...sides, readsData, wantsSizes, reading: this } };
     this.listener(this.state);
   }
 

@@ -37,7 +37,7 @@ describe("the page of a directory in a real HDFS", () => {
   async function open(path: readonly string[], profile: object = {}) {
     const observer = observeHdfs({ url: hdfs.url, user: "stranger" }, profile);
     const address = child(root("p", "hdfs"), TOP, ...path);
-    const reading = new DirectoryReading(observer, address, () => {});
+    const reading = new DirectoryReading(observer, address, () => {}, { wantsSizes: true });
     opened.push(reading, observer);
     reading.set({ paused: false });
     const readSettled = async (): Promise<DirectorySnapshot> => {

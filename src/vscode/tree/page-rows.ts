@@ -1,0 +1,104 @@
+import { l10n, ThemeColor, ThemeIcon, TreeItem } from "vscode";
+import type { Profile } from "../../connections/profile";
+import { connectionAddress } from "../../core/address";
+import { same } from "../../core/collections/same";
+import { text } from "../../core/text";
+import { overview } from "../../features/features";
+import type { TroubleSummary, TroubleTopic } from "../../features/trouble/summary";
+import { findSystem, offering } from "../../systems/index";
+import type { ClusterView } from "./cluster-view";
+import { formatAge } from "./items";
+import { buildOverviewCommand } from "./overview-row";
+import { profileItem } from "./profiles-view";
+import type { TreeServices } from "./tree-services";
+import { buildTroubleItem, type TroubleRows } from "./trouble-rows";
+
+/** A row that opens a page of a whole profile. Commands take it for the profile's own row. */
+export interface PageRow {
+  readonly type: "profile";
+  readonly profile: Profile;
+  content: PageContent;
+}
+
+type PageContent = TroubleSummary | { readonly topic: "overview"; readonly ages: readonly string[] };
+
+export const isPageRow = (row: object): row is PageRow => "content" in row;
+
+const listTopics = (contents: readonly PageContent[]) => contents.map(({ topic }) => topic);
+
+/**
+ * The rows Overview, Consumer Lag, Jobs and Locks of the single tree. Except for Jobs, they are there before anything is
+ * connected, so that the rows below them do not move.
+ */
+export class PageRows {
+  /** The rows that VS Code has got. Each stays the same object, so that it can be repainted alone. */
+  private readonly shown = new WeakMap<Profile, readonly PageRow[]>();
+
+  constructor(
+    private readonly profiles: TreeServices["profiles"],
+    private readonly views: readonly ClusterView[],
+    private readonly trouble: TroubleRows,
+  ) {}
+
+  list(profile: Profile): readonly PageRow[] {
+    const rows = this.listContents(profile).map((content): PageRow => {
+      const known = this.shown.get(profile)?.find((row) => row.content.topic === content.topic);
+      return known ? Object.assign(known, { content }) : { type: "profile", profile, content };
+    });
+    this.shown.set(profile, rows);
+    return rows;
+  }
+
+  /** Updates the rows. Returns those that look different, or undefined if some have come or gone. */
+  takeChanged(): PageRow[] | undefined {
+    const changed: PageRow[] = [];
+    for (const profile of this.profiles.all) {
+      const before = this.shown.get(profile)?.map(({ content }) => content);
+      if (!before) continue;
+      const rows = this.list(profile);
+      if (!same(listTopics(before), listTopics(rows.map(({ content }) => content)))) return undefined;
+      changed.push(...rows.filter(({ content }, at) => !same(content, before[at])));
+    }
+    return changed;
+  }
+
+  getTreeItem({ profile, content }: PageRow): TreeItem {
+    return content.topic === "overview" ? this.buildOverviewItem(profile, content.ages) : buildTroubleItem(content);
+  }
+
+  private listContents(profile: Profile): PageContent[] {
+    // VS Code does not show the description of a view that is alone in the sidebar.
+    const ages = this.views.flatMap(({ system, tree: { stale } }) =>
+      stale?.name === profile.name ? formatAge({ ...stale, name: system.title }) : [],
+    );
+    const find = (topic: TroubleTopic) => this.trouble.findSummary(profile, topic);
+    const summaries = [
+      find("lag") ?? summarizeUnchecked(profile, "lag"),
+      find("jobs"),
+      find("locks") ?? summarizeUnchecked(profile, "locks"),
+    ];
+    return [{ topic: "overview", ages }, ...summaries.filter((summary) => summary !== undefined)];
+  }
+
+  /** The only profile has no row, so this one shows its name, color and access, and has its menu. */
+  private buildOverviewItem(profile: Profile, ages: readonly string[]): TreeItem {
+    const own = this.profiles.all.length === 1 ? profileItem(profile) : undefined;
+    const item = new TreeItem(l10n.t("Overview"));
+    item.description = [...ages, ...(own ? [profile.name, own.description] : [])].join(" · ");
+    item.tooltip = [item.label, item.description].filter(Boolean).join(" · ");
+    item.iconPath = new ThemeIcon(overview.icon, own && profile.color && new ThemeColor(`charts.${profile.color}`));
+    item.contextValue = own?.contextValue ?? "overview";
+    item.command = buildOverviewCommand(profile);
+    item.accessibilityInformation = { label: item.tooltip };
+    return item;
+  }
+}
+
+/** Undefined if no connection of the profile has that page. */
+function summarizeUnchecked({ connections }: Profile, topic: "lag" | "locks"): TroubleSummary | undefined {
+  const all = offering(topic, connections);
+  const usual = topic === "lag" ? all.find(({ system }) => !findSystem(system)?.offers?.lag?.subject) : undefined;
+  const connection = usual ?? all[0];
+  const target = connection && { connection: connectionAddress(connection) };
+  return target && { topic, level: "unknown", words: [text("not checked")], gaps: [], target };
+}

@@ -1,0 +1,203 @@
+// @needs own:redis kafka hdfs @window:mixed
+
+import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Redis } from "ioredis";
+import { servers } from "../../dev/servers/shared";
+import { eventually } from "../support/eventually";
+import { Files } from "../systems/hdfs/files";
+import { ownServer, writer } from "../systems/redis/own-server";
+import { DEFAULT_SIDEBAR } from "../workbench/browser";
+import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow, WORKSPACE } from "../workbench/shared-window";
+import type { TreeView } from "../workbench/tree-view";
+import { SearchPanel } from "./search-panel";
+
+const TOP = "a-single-tree";
+const ROWS = ["Overview", "Consumer Lag", "Locks", "HDFS", "Redis", "Kafka"];
+
+describe("the default sidebar", () => {
+  const { hdfs, kafka } = servers();
+  const files = new Files(hdfs);
+  let server: Awaited<ReturnType<typeof ownServer>>;
+  let redis: Redis;
+  let workbench: SharedWorkbench;
+  let view: TreeView;
+  let panel: SearchPanel;
+
+  const buildProfile = (name: string) => ({
+    name,
+    color: "blue",
+    access: "edit",
+    connections: [
+      { system: "kafka", brokers: kafka.brokers },
+      { system: "redis", url: server.url, allowTrace: true },
+      { system: "hdfs", url: hdfs.url, user: "hadoop" },
+    ],
+  });
+
+  before(async () => {
+    server = await ownServer([], "single-tree");
+    redis = writer(server);
+    await redis.mset("cart:ada", "tea", "cart:bob", "milk", "motto", "first", "lock:report", randomUUID());
+    await files.write([TOP, "logs", "app.log"], Buffer.alloc(300_000));
+    await files.set("SETPERMISSION", [TOP], { permission: "777" });
+    writeFileSync(join(WORKSPACE, "dropped.txt"), "dropped");
+    const settings = { ...DEFAULT_SIDEBAR, "clusterObserver.profiles": [buildProfile("shop")] };
+    workbench = await useSharedWindow({ settings, viewport: { width: 1280, height: 720 } });
+    view = await workbench.view("Clusters");
+    panel = new SearchPanel(workbench);
+  });
+
+  afterEach(screenshotOnFailure(() => workbench));
+
+  after(async () => {
+    await workbench?.close();
+    redis?.disconnect();
+    await server?.stop();
+    await files.remove(TOP);
+  });
+
+  const listLabels = async () => (await view.rows()).map(({ label }) => label);
+  const shows = (...labels: string[]) => eventually(async () => assert.deepEqual(await listLabels(), labels));
+  const says = (path: string[], words: RegExp) =>
+    eventually(async () => assert.match((await view.find(path)).description, words));
+  const click = async (...path: string[]) => (await view.row(...path)).locator(".label-name").click();
+  const showsTab = (title: RegExp) => workbench.page.locator(".tab.active", { hasText: title }).waitFor();
+  const selects = (label: string) =>
+    view.pane.locator(".monaco-list-row.selected", { hasText: label }).first().waitFor();
+
+  it("has six rows and four buttons, names the only profile once, and shows trouble without a click", async () => {
+    await says(["Locks"], /1 leaked/);
+    await shows(...ROWS);
+    assert.equal((await workbench.page.locator(".part.sidebar").allInnerTexts()).join().match(/shop/g)?.length, 1);
+    assert.deepEqual(await view.buttons(), ["Add Connection…", "Refresh All", "Toggle Single Tree", "Collapse All"]);
+    await workbench.page.locator(".activitybar .badge-content").getByText(/\d/).waitFor();
+    assert.ok((await view.entries("Overview")).includes("Edit Profile…"));
+  });
+
+  it("has no rows for the server's tabs, nor for ACLs without an authorizer", async () => {
+    await view.expand("Kafka");
+    await view.expand("Redis");
+    await shows(...ROWS.slice(0, 5), "db0", "Channels", "Kafka", "Topics", "Consumer Groups", "Brokers");
+    await view.action("Redis", "Show Server Metrics (Stats)");
+    await panel.frame.getByRole("tab", { name: "Slow Log" }).waitFor();
+    await workbench.picture("single-tree");
+  });
+
+  it("opens the page of a clicked folder, and expands it", async () => {
+    for (const [system, folder, title] of [
+      ["Kafka", "Consumer Groups", /^Consumer Lag/],
+      ["Kafka", "Topics", /^Topics/],
+      ["Redis", "db0", /db0/],
+    ] as const) {
+      await click(system, folder);
+      await showsTab(title);
+      await eventually(`${folder} to expand`, async () => (await view.find([system, folder])).expanded === true);
+    }
+    await panel.frame.getByText("cart:ada").waitFor();
+    await view.press("Collapse All");
+  });
+
+  it("lists a clicked directory in the preview tab, and measures it only on request", async () => {
+    await view.expand("HDFS");
+    await click("HDFS", TOP);
+    await showsTab(/^Directory.*Preview/);
+    await panel.has("the listing", (rows) => rows[0]?.[0] === "logs");
+    await panel.button("Measure Sizes").waitFor();
+    await view.find(["HDFS", TOP, "logs"]);
+    await workbench.picture("single-tree-directory");
+    await view.menu(["HDFS", TOP], "Disk Usage…");
+    await panel.has("the size", (rows) => rows[0]?.includes("293 KB") === true);
+  });
+
+  it("uploads a dropped file", async () => {
+    await workbench.execute("workbench.action.quickOpen", "dropped.txt");
+    await workbench.quickInput.pick("dropped.txt");
+    await workbench.page.locator(".tab", { hasText: "dropped.txt" }).dragTo(await view.row("HDFS", TOP));
+    await workbench.dialog("Upload");
+    await view.find(["HDFS", TOP, "dropped.txt"]);
+    await view.press("Collapse All");
+  });
+
+  it("filters by a part of a key, and goes to a whole one, in the same box", async () => {
+    await view.action("Redis", "Go to Key…");
+    await workbench.quickInput.type("cart");
+    await workbench.quickInput.says("Nothing with this name");
+    await workbench.picture("single-tree-key-box");
+    await workbench.quickInput.accept();
+    await says(["Redis"], /^filter: cart/);
+    await shows(...ROWS.slice(0, 5), "db0", "cart:", "ada", "bob", "Channels", "Kafka");
+    await view.action("Redis", "Clear Filter");
+    await view.find(["Redis", "db0", "motto"]);
+    await view.action("Redis", "Go to Key…");
+    await workbench.quickInput.answer("cart:bob");
+    await workbench.editorText("milk");
+    await selects("bob");
+  });
+
+  it("follows the server, and marks a new key", async () => {
+    await redis.set("cart:eve", "salt");
+    await view.pane.locator(".monaco-decoration-badge", { hasText: "eve" }).waitFor();
+    await workbench.picture("single-tree-live");
+    await view.press("Collapse All");
+  });
+
+  it("leads the focus command of a hidden view to its system, which has its filter and toggle", async () => {
+    await workbench.execute("workbench.view.explorer");
+    await workbench.execute("clusterObserver.kafka.focus");
+    await selects("Kafka");
+    await view.action("Kafka", "Filter Topics and Groups…");
+    await workbench.quickInput.answer("__consumer");
+    await view.find(["Kafka", "Topics", "Nothing here matches “__consumer”"]);
+    await view.menu("Kafka", "Toggle Internal Topics");
+    await view.find(["Kafka", "Topics", "__consumer_offsets"]);
+    await view.action("Kafka", "Clear Filter");
+    await view.press("Collapse All");
+  });
+
+  it("keeps commands out of the palette that have nothing to act on", async () => {
+    for (const [typed, listed, absent] of [
+      ["Kafka: Show", "Kafka: Show Brokers", /Schemas|Connectors/],
+      ["Cluster Observer: Clear", "Cluster Observer: Clear Filter", /Clear Mark/],
+    ] as const) {
+      await workbench.execute("workbench.action.quickOpen", `>${typed}`);
+      await workbench.quickInput.says(listed);
+      assert.doesNotMatch(`${await workbench.quickInput.choices()}`, absent);
+      await workbench.quickInput.cancel();
+    }
+  });
+
+  it("switches to the separate views and back with one click", async () => {
+    await view.press("Toggle Single Tree");
+    const own = await workbench.view("Redis");
+    await own.find(["shop", "db0"]);
+    await workbench.execute("clusterObserver.redis.focus");
+    await own.pane.locator(".monaco-list:focus").waitFor();
+    await (await workbench.view("Profiles")).press("Toggle Single Tree");
+    await shows(...ROWS);
+  });
+
+  it("shows all systems of two profiles, and connects the second only on a click", async () => {
+    const staging = { ...buildProfile("staging"), color: "orange", access: "observe" };
+    await workbench.setUserSetting("clusterObserver.profiles", [buildProfile("shop"), staging]);
+    await shows("shop", ...ROWS, "staging", ...ROWS);
+    await says(["staging", "Locks"], /^not checked$/);
+    await workbench.picture("single-tree-profiles");
+    await click("staging", "Locks");
+    await showsTab(/^Lock Status: staging/);
+    await says(["staging", "Locks"], /1 leaked/);
+  });
+
+  it("goes to an address below a collapsed profile", async () => {
+    await view.collapse("staging");
+    await workbench.runCommand("Cluster Observer: Go to Address…");
+    await workbench.quickInput.asks("Go to Address");
+    await workbench.quickInput.answer("cluster://staging/redis/0/motto");
+    await selects("motto");
+    await redis.set("news", "1");
+    await view.find(["staging", "Redis", "db0", "news"]);
+  });
+});
