@@ -9,10 +9,11 @@ import { servers } from "../../dev/servers/shared";
 import { root } from "../../src/core/address";
 import { computeDigest } from "../../src/observer/monitors/history-store";
 import { createObserver, type Observer } from "../../src/observer/observer";
+import { apiLocks } from "../../src/observer/operations/locks";
 import { testHost } from "../observer/test-host";
 import { NEVER } from "../support/session";
 import { ownServer } from "../systems/redis/own-server";
-import { PAST, withPastData } from "./past-data";
+import { PAST, PAST_LOCK, withPastData } from "./past-data";
 import { createIdlePool, readHistoryFiles } from "./recorded-history";
 import stored from "./releases/31376746/stored.json";
 import { buildSavedProfile } from "./saved-data";
@@ -20,7 +21,7 @@ import { buildSavedProfile } from "./saved-data";
 /** The recorded window has sampled for longer than this. */
 const WATCHED_MS = 40_000;
 /** A time in milliseconds since 1970. Digests and offsets are in quotes. */
-const TIME = /(?<=[:,[])\d{13}(?=[.,\]}])/g;
+const TIME = /(?<=[:,[]\s*)\d{13}(?=[.,\]}\s])/g;
 
 type Ports = Readonly<Record<string, number>>;
 
@@ -85,5 +86,13 @@ describe("the first window after one of 31376746", () => {
         events.flatMap(({ kind, position }) => (kind === "reset" ? position : [])),
         [{ topic: PAST, partition: 0, offset: 1n }],
       );
+    }));
+
+  it("knows for how long a lock has had its holder", () =>
+    inWindow(async (observer) => {
+      const { locks } = await observer.monitors();
+      const [lock] = apiLocks(await locks.readOnce({ address: root("shop", "redis") }, [], NEVER)).locks;
+      assert.equal(lock?.name, PAST_LOCK);
+      assert.ok(Number(lock.heldForMs) >= WATCHED_MS, `${lock.heldForMs}`);
     }));
 });

@@ -131,5 +131,6 @@ export class Sightings {
 const findPart = ({ parts }: Holder, wanted: "path" | "session"): string =>
   String(parts.find(({ part }) => part === wanted)?.value ?? "");
 
+/** With a value that recurs, each renewal may be a new hold, so such a lock has an age only if it never expires. */
 const isWorthStoring = ({ isReusable, ttl }: HeldLock, history: LockHistory): boolean =>
-  !isReusable && (ttl === null || Boolean(history.hold?.renewals)) && measureHold(history, history.at) >= MIN_AGE_MS;
+  (ttl === null || (!isReusable && Boolean(history.hold?.renewals))) && measureHold(history, history.at) >= MIN_AGE_MS;

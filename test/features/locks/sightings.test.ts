@@ -48,6 +48,7 @@ describe("a lock that is renewed or never expires, after a reload", () => {
   for (const [title, entry, pause, verdict, convention] of [
     ["a random token", string(A), HOUR, "stuck"],
     ["a token without expiry", string(A, null), HOUR, "leaked"],
+    ["a worker's name without expiry", string("price-import-2", null), RELOAD, "leaked"],
     ["a Redisson thread", redisson, RELOAD, "stuck"],
     ["the owner of a row", row("7"), RELOAD, "stuck", ROW],
     ["a fencing token", row("7"), HOUR, "stuck", FENCED],
@@ -68,7 +69,7 @@ describe("a lock that is renewed or never expires, after a reload", () => {
   for (const [title, before, after, pause, convention] of [
     ["another token", string(A), string(B), RELOAD],
     ["a constant", string("1"), string("1"), RELOAD],
-    ["a constant without expiry", string("1", null), string("1", null), RELOAD],
+    ["a constant without expiry that nobody has watched", string("1", null), string("1", null), 91_000],
     ["a thread that nobody has watched", redisson, redisson, 91_000],
     ["an owner that nobody has watched", row("7"), row("7"), 91_000, ROW],
     ["an owner whose row has got an expiry", row("7", null), row("7"), RELOAD, ROW],
