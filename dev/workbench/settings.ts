@@ -3,12 +3,14 @@ import { dirname, join } from "node:path";
 
 export type Settings = Readonly<Record<string, unknown>>;
 
-/** Settings without welcome pages, questions and network access. */
+/**
+ * Settings without welcome pages, questions and network access. None may have a value that VS Code migrates, such as
+ * `extensions.autoUpdate: false`: it would rewrite the file some seconds after its start, while a test may be reading it.
+ */
 export const QUIET: Settings = {
   "chat.commandCenter.enabled": false,
   "chat.disableAIFeatures": true,
   "extensions.autoCheckUpdates": false,
-  "extensions.autoUpdate": false,
   "extensions.ignoreRecommendations": true,
   // In a browser the default is on, unlike on the desktop.
   "files.autoSave": "off",
