@@ -16,7 +16,3 @@ export const rowOfSystem = (system: System): string =>
   `(view == ${viewId(system)} || view == ${SINGLE_TREE.id} && viewItem =~ / system:${system.id}$/)`;
 
 export const item = (id: string, when: string, group: string): Entry => ({ command: `${ID}.${id}`, when, group });
-
-/** Kinds of rows as a regular expression: `(kafka\.group|kafka\.groups)`. */
-export const rowPattern = (kinds: readonly string[]): string =>
-  `(${kinds.map((kind) => kind.replace(".", "\\.")).join("|")})`;

@@ -3,14 +3,13 @@ import type { System } from "../src/core/contract/system";
 import {
   type Feature,
   features,
-  findTreeRows,
   lag,
   listFeatureCommands,
   listShortcuts,
   listViewCommands,
 } from "../src/features/features";
 import { systems } from "../src/systems/index";
-import { type Entry, ID, item, rowOfSystem, rowPattern, SINGLE_TREE, viewId } from "./manifest-entry";
+import { type Entry, ID, item, SINGLE_TREE, viewId } from "./manifest-entry";
 
 const offering = ({ id }: Feature): System[] => systems.filter(({ offers }) => offers?.[id]);
 
@@ -100,10 +99,12 @@ export const featureTitleItems = (): Entry[] => [
   }),
 ];
 
-/** On connections, on the rows of the feature, and on those around them. */
+/** The entries that only connections have. Those that they share with other rows are in `ROW_ACTIONS`. */
 export const featureRowItems = (): Entry[] =>
   features.flatMap((feature) =>
-    feature.perProfile ? connectionItems(feature) : offering(feature).flatMap((system) => rowItems(feature, system)),
+    feature.perProfile
+      ? connectionItems(feature)
+      : offering(feature).flatMap((system) => profilesViewItems(feature, system)),
   );
 
 /**
@@ -134,35 +135,7 @@ export const featureProfileItems = (when: string): Entry[] =>
     ...(showProfile ? [item(showProfile, when, "1_profile@2")] : []),
   ]);
 
-export function rowItems(feature: Feature, system: System): Entry[] {
-  const { id, show, showRow = show, menuOrder, needsRow, inline, polling, watches, edits = {} } = feature;
-  const { row, list } = findTreeRows(feature, system) ?? {};
-  const onMarkedRows = system.offers?.[id]?.onMarkedRows;
-  const on = (pattern: string) => `${rowOfSystem(system)} && viewItem =~ /^${pattern}/`;
-  const kinds = [row, list, ...(system.offers?.[id]?.menu ?? [])].filter((kind) => kind !== undefined);
-  const opening = on(kinds.length ? `(connection|node ${rowPattern(kinds)})\\b` : "connection\\b");
-  const profileConnection = `view == ${ID}.profilesView && viewItem =~ /^profileConnection \\w+ ${system.id}$/`;
-  const marked = (command: string | undefined, mark: string, group: string) =>
-    command && row ? [item(command, on(`node ${rowPattern([row])} .*\\b${id}:${mark}\\b`), group)] : [];
-  return [
-    ...(row && list ? [item(showRow, on(`node ${rowPattern([row, list])}\\b`), "inline@2")] : []),
-    ...(needsRow ? [] : [item(showRow, opening, `1_panel@${menuOrder}`)]),
-    ...(onMarkedRows
-      ? [...(onMarkedRows === "menu" ? [] : ["inline@2"]), `1_panel@${menuOrder}`].map((group) =>
-          item(showRow, on(`node .*\\b${id}:offered\\b`), group),
-        )
-      : []),
-    ...(inline ? [item(showRow, opening, "inline@1")] : []),
-    ...(polling ? [item(showRow, profileConnection, `2_panel@${menuOrder}`)] : []),
-    ...listShortcuts(feature, [system]).flatMap(({ id: command, rows }) =>
-      (rows ? [...(rows.icon ? ["inline@1"] : []), `1_panel@${menuOrder}`] : []).map((group) =>
-        item(command, on(`node ${rowPattern([...(rows?.places ?? []), ...(rows?.lists ?? [])])}\\b`), group),
-      ),
-    ),
-    ...marked(watches?.watch, "unwatched", "1_panel@2"),
-    ...marked(watches?.unwatch, "watched", "1_panel@2"),
-    ...Object.keys(system.id === (feature.editSystem ?? system.id) ? edits : {}).flatMap((command) =>
-      marked(command, "edit", "7_edit@1"),
-    ),
-  ];
+function profilesViewItems({ show, showRow = show, menuOrder, polling }: Feature, system: System): Entry[] {
+  const when = `view == ${ID}.profilesView && viewItem =~ /^profileConnection \\w+ ${system.id}$/`;
+  return polling ? [item(showRow, when, `2_panel@${menuOrder}`)] : [];
 }

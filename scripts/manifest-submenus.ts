@@ -1,5 +1,5 @@
 // The submenus of rows, which keep each menu at ten entries or fewer. test/row-menus.test.ts counts them.
-import { systems } from "../src/systems/index";
+import { COPIES, CROWDED, RARE, toVerb } from "../src/vscode/row-actions/submenus";
 import { type Entry, ID } from "./manifest-entry";
 
 const ROWS = "view/item/context";
@@ -11,61 +11,13 @@ export const submenus = (): Entry[] => [
   { id: MORE, label: "%submenu.more%" },
 ];
 
-const COPIES = ["copyValue", "copyName", "copyAddress", "copyLink", "copyTo"];
-
-/** The commands that every crowded row has in “More”. Here and below, a command is named without its system. */
-const RARE = [
-  "openAsJson",
-  "openToSide",
-  "openAsHex",
-  "markNow",
-  "addSparkCheckpoint",
-  "addFavorite",
-  "findInWorkspace",
-  "selectForCompare",
-  "compareWithSelected",
-  "refreshNode",
-  "replaceValue",
-  "uploadFolder",
-  "produce",
-  "exportItems",
-  "importItems",
-];
-
-/** The rows with too many commands, as patterns for the start of `contextValue`, and what else they have in “More”. */
-const CROWDED: Readonly<Record<string, readonly string[]>> = {
-  "connection\\.": [
-    "showServer",
-    "goToKey",
-    "goToOffset",
-    "goToGroup",
-    "watchHealth",
-    "unwatchHealth",
-    "filter",
-    "clearFilter",
-    "toggleInternal",
-    "disconnect",
-    "setPassword",
-    "showSent",
-    "editProfile",
-    "deletePattern",
-    "publish",
-    "openProfiler",
-  ],
-  ...Object.fromEntries(
-    systems.flatMap(({ id, menus }) =>
-      Object.entries(menus?.crowded ?? {}).map(([row, own]) => [`node ${id}\\.${row}`, own]),
-    ),
-  ),
-};
-
 /** Moves entries of rows into the submenus. VS Code hides a submenu that is empty for a row. */
 export function withSubmenus(menus: Readonly<Record<string, Entry[]>>): Record<string, Entry[]> {
   const top: Entry[] = [];
   const copies: Entry[] = [];
   const more: Entry[] = [];
   for (const entry of menus[ROWS] ?? []) {
-    const id = String(entry.command).replace(/.*\./, "");
+    const id = toVerb(String(entry.command));
     const rows = Object.entries(CROWDED).flatMap(([row, own]) => ([...RARE, ...own].includes(id) ? row : []));
     if (COPIES.includes(id)) copies.push(entry);
     else if (rows.length === 0 || String(entry.group).startsWith("inline")) top.push(entry);

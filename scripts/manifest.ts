@@ -24,7 +24,7 @@ import {
   CONSOLE_SETTINGS,
   IN_CONSOLE,
 } from "./manifest-console";
-import { type Entry, ID, item, rowOfSystem, rowPattern, SINGLE_TREE, viewId } from "./manifest-entry";
+import { type Entry, ID, item, rowOfSystem, SINGLE_TREE, viewId } from "./manifest-entry";
 import {
   FEATURE_COMMANDS,
   FEATURE_ROW_COMMANDS,
@@ -39,6 +39,7 @@ import {
   SHORTCUTS,
 } from "./manifest-features";
 import { keybindings, TREE_KEYS } from "./manifest-keybindings";
+import { IN_TREE, rowActionItems } from "./manifest-rows";
 import { submenus, withSubmenus } from "./manifest-submenus";
 import { views, walkthrough } from "./manifest-views";
 
@@ -213,8 +214,7 @@ const listToggleCommands = ({ id, settings = [] }: System): string[] =>
   settings.flatMap(({ toggle }) => (toggle === undefined ? [] : `${id}.${toggle}`));
 
 function menus(): Record<string, Entry[]> {
-  const inTree = `view =~ /^${ID}\\.(${systems.map((system) => system.id).join("|")}|tree)$/`;
-  const row = (pattern: string) => `${inTree} && viewItem =~ /${pattern}/`;
+  const row = (pattern: string) => `${IN_TREE} && viewItem =~ /${pattern}/`;
   const inProfiles = `view =~ /^${ID}\\.(profilesView|tree)$/`;
   const inFirstView = `view =~ /^${ID}\\.(welcomeView|profilesView|tree)$/`;
   const inSingleTree = `view == ${SINGLE_TREE.id}`;
@@ -243,10 +243,7 @@ function menus(): Record<string, Entry[]> {
     "resourceFilename =~ /^[^.]+$|\\.(csv|tsv|psv|tab|txt|dat|json|jsonl|ndjson|seq|gz|zst|bz2|lz4|snappy|deflate)$/i";
   const localTable = `resourceScheme =~ /^(file|vscode-remote)$/ && ${textTable}`;
   const tabular = `(${document} && ${ID}.hasBytes) || (${localTable} && !activeCustomEditorId)`;
-  const named = row(`^node ${rowPattern(systems.flatMap(({ names }) => names?.kinds ?? []))}( |$)`);
   const canMaximize = `${ID}.hasSeveralSystems && !${ID}.maximized`;
-  // Beside “Open as Table”, a bare “Open” would not say what it opens.
-  const withoutTable = "(?!.* (tabular|entries:offered))";
   const inCode = `${ID}.hasConnections && !(resourceScheme =~ /^cluster/)`;
   return {
     commandPalette: [
@@ -329,25 +326,9 @@ function menus(): Record<string, Entry[]> {
       item("setPassword", profileConnection, "2_secret@1"),
       item("showSent", profileConnection, "1_connection@4"),
       item("editProfile", profileConnection, "3_edit@1"),
-      item("open", row(`^node (?!${listKinds("withoutOpenButton", " ")})${withoutTable}.*readable`), "inline@1"),
-      item("open", row(`^node ${withoutTable}.*readable`), "1_open@1"),
-      item("openAsJson", row("^node .*readable.* entries:offered"), "1_open@1"),
-      item("openToSide", row("^node .*readable"), "1_open@2"),
-      item("decodeAs", row(`^node (${listKinds("decodable")}|.*\\bbytes)\\b`), "1_open@3"),
-      item("openSchema", row("^node .*\\bschema\\b"), "1_open@4"),
-      item("openAsHex", row("^node .*\\bbytes\\b"), "1_open@5"),
-      item("openAsTable", row("^node .*\\btabular\\b"), "1_open@6"),
-      item("addSparkCheckpoint", row("^node .*\\bexpandable\\b.* tabular\\b"), "1_panel@8"),
-      item("copyName", row("^node"), "2_copy@1"),
-      item("copyValue", row("^node .*copyable"), "2_copy@0"),
-      item("copyAddress", row("^(node|connection)"), "2_copy@2"),
-      item("copyLink", row("^(node|connection)"), "2_copy@3"),
-      item("addFavorite", row("^(node|connection)"), "2_copy@4"),
-      item("findInWorkspace", named, "2_copy@5"),
+      ...rowActionItems(),
       item("removeFavorite", `view == ${ID}.favoritesView`, "inline@1"),
       item("removeFavorite", `view == ${ID}.favoritesView`, "9_remove@1"),
-      item("selectForCompare", row("^node .*readable"), "3_compare@1"),
-      item("compareWithSelected", `${row("^node .*readable")} && ${ID}.compareFrom`, "3_compare@2"),
       item("refreshNode", row("^(node .*expandable|connection)"), "inline@9"),
       item("refreshNode", row("^(node .*expandable|connection)"), "4_refresh@1"),
       item("testConnection", row("^connection\\.failed"), "inline@1"),
@@ -374,26 +355,12 @@ function menus(): Record<string, Entry[]> {
           ...listToggleCommands(system).map((id, index) => item(id, connection, `4_show@${index + 2}`)),
         ];
       }),
-      ...systems
-        .filter(({ loadConsole }) => loadConsole)
-        .map((system) =>
-          item(
-            OPEN_CONSOLE,
-            `${rowOfSystem(system)} && viewItem =~ /^(${["connection", ...(system.menus?.console ?? []).map((kind) => `node ${escapeKind(kind)} `)].join("|")})/`,
-            "1_panel@8",
-          ),
-        ),
       ...SHORTCUTS.filter(({ path }) => path).map(({ id, system }) =>
         item(id, `${rowOfSystem(system)} && viewItem =~ /^connection/`, "1_panel@8"),
       ),
-      ...systems.flatMap(editItems),
       ...featureRowItems(),
       ...featureProfileItems(profileRow),
-      item(
-        "markNow",
-        `view =~ /^${ID}\\./ && viewItem =~ /^(profile|connection|node ${rowPattern(listMarkedKinds())} )/`,
-        "1_panel@9",
-      ),
+      item("markNow", `view =~ /^${ID}\\./ && viewItem =~ /^profile/`, "1_panel@9"),
       item("pause", row("^note partial.scanning"), "inline@1"),
       item("resume", row("^note partial.resume"), "inline@1"),
       item("testConnection", row("^note failure"), "inline@1"),
@@ -432,18 +399,6 @@ function menus(): Record<string, Entry[]> {
   };
 }
 
-const listMarkedKinds = (): string[] =>
-  systems.flatMap(({ offers }) => offers?.search?.marked ?? offers?.search?.menu ?? []);
-
-/** The kinds of rows that the systems have in one list of their menus, as the alternatives of a pattern. */
-const listKinds = (list: "withoutOpenButton" | "decodable", end = ""): string =>
-  systems
-    .flatMap(({ menus }) => menus?.[list] ?? [])
-    .map((kind) => escapeKind(kind) + end)
-    .join("|");
-
-const escapeKind = (kind: string): string => kind.replace(".", "\\.");
-
 /** The commands of a system are in the palette only while it is in use. */
 function systemPaletteItems(system: System): Entry[] {
   const prefix = `${ID}.${system.id}.`;
@@ -464,38 +419,6 @@ function systemPaletteItems(system: System): Entry[] {
     // Edits are also listed while every profile is read-only: the command then offers to allow editing.
     return { command, when: inUse };
   });
-}
-
-const GROUPS = ["create", "change", "transfer", "remove"] as const;
-
-/** What can be done with rows. Where the profile does not allow it, “Allow Editing…” has that place. */
-function editItems(system: System): Entry[] {
-  const { edits = [] } = system;
-  const on = (kinds: readonly string[], mark: string) => {
-    const rows = kinds.map((kind) => (kind === "connection" ? "connection\\.\\w+" : `node ${escapeKind(kind)}`));
-    return `${rowOfSystem(system)} && viewItem =~ /^(${rows.join("|")})${mark}/`;
-  };
-  const editable = " (.* )?editable\\b";
-  const items = edits.map(({ id, on: kinds, reads, group, onlyInTrash }, index) =>
-    item(
-      `${system.id}.${id}`,
-      on(kinds, (onlyInTrash ? " (.* )?trashed" : "") + (reads ? "\\b" : editable)),
-      `7_${GROUPS.indexOf(group)}${group}@${index}`,
-    ),
-  );
-  const transfers = TRANSFERS.filter((one) => one.system === system.id);
-  for (const [index, { id, on: kinds }] of transfers.entries())
-    items.push(
-      item(
-        `${system.id}.${id}`,
-        on(kinds, id === "importItems" ? editable : "\\b"),
-        `7_2transfer@${edits.length + index}`,
-      ),
-    );
-  const changes = [...edits.filter(({ reads }) => !reads), ...transfers.filter(({ id }) => id === "importItems")];
-  const changed = [...new Set(changes.flatMap((change) => change.on))];
-  if (changed.length) items.push(item("allowEditing", `${on(changed, "\\b")} && ${IS_READ_ONLY}`, "7_9allow@1"));
-  return items;
 }
 
 /** The console's languages, and those in which nothing is saved automatically (`src/vscode/documents/languages.ts`). */

@@ -46,7 +46,16 @@ interface FolderOrder {
 const ORDERS: Record<string, FolderOrder> = {
   vscode: {
     levels: [
-      ["count", "escape-markup.ts", "file-locations.ts", "localize.ts", "settings.ts", "uris.ts", "webview-html.ts"],
+      [
+        "count",
+        "escape-markup.ts",
+        "file-locations.ts",
+        "keep-order.ts",
+        "localize.ts",
+        "settings.ts",
+        "uris.ts",
+        "webview-html.ts",
+      ],
       ["notifications.ts", "status-item.ts"],
       ["access", "deliver-rows.ts", "dialogs.ts", "profiles"],
       ["decoding", "save-table.ts", "tree"],
@@ -55,7 +64,9 @@ const ORDERS: Record<string, FolderOrder> = {
       ["command-kit"],
       ["edits"],
       ["agents", "baselines", "data", "drafts", "links", "sent-view.ts", "setup", "transfer"],
-      ["console", "panels"],
+      ["console"],
+      ["row-actions"],
+      ["panels"],
       ["checkpoints", "favorites"],
       ["commands", "extension-api.ts", "register-documents.ts", "runs"],
     ],
@@ -65,8 +76,16 @@ const ORDERS: Record<string, FolderOrder> = {
     levels: [
       ["failure-link.ts", "field-columns.ts", "kind.ts", "place-offer.ts", "rule-links.ts", "table-writer.ts"],
       ["tabs", "values"],
-      ["kept-fields.ts", "messages.ts", "open-rule.ts", "panel-controller.ts", "place-prompt.ts", "starts-work.ts"],
-      ["context.ts", "panel-tab.ts", "panels.ts", "preview.ts"],
+      [
+        "item-menus.ts",
+        "kept-fields.ts",
+        "messages.ts",
+        "open-rule.ts",
+        "panel-controller.ts",
+        "place-prompt.ts",
+        "starts-work.ts",
+      ],
+      ["context.ts", "item-host.ts", "panel-tab.ts", "panels.ts", "preview.ts"],
       ["feature-overlay.ts", "feature.ts", "watches.ts"],
     ],
   },

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import { join, posix, relative, sep } from "node:path";
-import { rowItems } from "../scripts/manifest-features";
 import { root } from "../src/core/address";
 import { type Feature, features, listFeatureCommands } from "../src/features/features";
 import { systems } from "../src/systems/index";
 import { redis } from "../src/systems/redis/system";
+import { listFeatureActions } from "../src/vscode/row-actions/row-actions";
 import { filesEnding } from "./support/files";
 
 const SRC = join(__dirname, "../src");
@@ -142,13 +142,9 @@ describe("a feature", () => {
       listFeatureCommands(feature).map(({ id }) => id),
       ["showIt", "refreshIt"],
     );
-    assert.deepEqual(
-      rowItems(feature, { ...redis, offers: { search: { menu: [] } } }).map(({ when }) => when),
-      [
-        "(view == clusterObserver.redis || view == clusterObserver.tree && viewItem =~ / system:redis$/) && viewItem =~ /^connection\\b/",
-        "view == clusterObserver.profilesView && viewItem =~ /^profileConnection \\w+ redis$/",
-      ],
-    );
+    assert.deepEqual(listFeatureActions(feature, { ...redis, offers: { search: { menu: [] } } }), [
+      { command: "showIt", group: "1_panel@4", on: ["connection"] },
+    ]);
   });
 });
 

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { type Address, formatAddress, parseAddress, toParentAddress } from "../../src/core/address";
 import { getApiDetail, type Node, type Page, type Session } from "../../src/core/contract/system";
 import { isComplete } from "../../src/core/coverage";
+import { assertSameActions } from "./same-actions";
 import { NEVER } from "./session";
 
 /** Reads all rows below an address, page by page, after the scan is complete. */
@@ -23,7 +24,7 @@ async function rowsBelow(session: Session, parent: Address): Promise<readonly No
  * @param top a row below the connection, with some levels below it that do not change during the test
  */
 export function keepsTheContract(session: () => Session, top: Address): void {
-  it("finds each row as its parent shows it, and knows the rows above it", async () => {
+  it("finds each row as its parent shows it, knows the rows above it, and gives it the same actions on a page", async () => {
     let seen = 0;
     const walk = async (above: readonly Address[]): Promise<void> => {
       for (const node of await rowsBelow(session(), above.at(-1) ?? top)) {
@@ -32,6 +33,7 @@ export function keepsTheContract(session: () => Session, top: Address): void {
         const address = parseAddress(written);
         assert.ok(address, written);
         assert.deepEqual(await session().find(address, NEVER), node, written);
+        await assertSameActions(node);
         const known = session().ancestors?.(address) ?? prefixesOf(address);
         assert.deepEqual(known.slice(-above.length).map(formatAddress), above.map(formatAddress), written);
         if (!node.expandable) continue;

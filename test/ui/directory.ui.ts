@@ -98,7 +98,7 @@ describe("the page of a directory", () => {
     await workbench.runCommand("View: Close Editor");
     await workbench.runCommand("HDFS: Disk Usage…");
     await waitForFinalRow(TOP);
-    await row(TOP).locator("td").first().click();
+    await row(TOP).locator("td:not(.check-cell)").first().click();
     await panel.frame.locator("section.details").getByText("≥ 1.1 MB (1,202,000 bytes)").waitFor();
     assert.equal(await panel.frame.locator(".heading-path").count(), 0);
   });

@@ -18,7 +18,9 @@ export class LagPanel {
   async rows(): Promise<{ group: string; verdict: string }[]> {
     const rows = this.frame.locator("main .list table tbody tr");
     const cells = await rows.evaluateAll((elements) =>
-      elements.map((element) => [...element.querySelectorAll("td")].slice(0, 2).map((cell) => cell.textContent ?? "")),
+      elements.map((element) =>
+        [...element.querySelectorAll("td:not(.check-cell)")].slice(0, 2).map((cell) => cell.textContent ?? ""),
+      ),
     );
     return cells.map(([group = "", verdict = ""]) => ({ group: group.trim(), verdict: verdict.trim() }));
   }
@@ -44,7 +46,7 @@ export class LagPanel {
   }
 
   async open(group: string): Promise<void> {
-    await this.row(group).locator("td").first().click();
+    await this.row(group).locator("td:not(.check-cell)").first().click();
     await this.opened(group);
   }
 

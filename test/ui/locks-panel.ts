@@ -24,7 +24,9 @@ export class LocksPanel {
   async rows(): Promise<LockLine[]> {
     const rows = this.frame.locator(".list table tbody tr");
     const cells = await rows.evaluateAll((elements) =>
-      elements.map((element) => [...element.querySelectorAll("td")].map((cell) => (cell.textContent ?? "").trim())),
+      elements.map((element) =>
+        [...element.querySelectorAll("td:not(.check-cell)")].map((cell) => (cell.textContent ?? "").trim()),
+      ),
     );
     return cells.map((texts) => ({ lock: texts[0] ?? "", state: texts[1] ?? "", cells: texts }));
   }
@@ -43,7 +45,7 @@ export class LocksPanel {
   }
 
   async open(lock: string): Promise<void> {
-    await this.row(lock).locator("td").first().click();
+    await this.row(lock).locator("td:not(.check-cell)").first().click();
     await this.opened(lock);
   }
 

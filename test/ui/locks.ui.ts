@@ -96,7 +96,8 @@ describe("locks in the workbench", () => {
     // Beside the details, the long names leave no room for the time to live.
     await panel.details.locator(".details-head button").last().click();
     await panel.details.waitFor({ state: "hidden" });
-    const cells = async () => (await panel.row("locks:reports").locator("td").nth(3).textContent()) ?? "";
+    const cells = async () =>
+      (await panel.row("locks:reports").locator("td:not(.check-cell)").nth(3).textContent()) ?? "";
     const seen = new Set<string>();
     await eventually("three different times", cells, (said) => seen.add(said).size >= 3);
   });
@@ -144,7 +145,7 @@ describe("locks in the workbench", () => {
       /^lock:customer:17\|Held long\|at least .*\|db2\|.*\|SET NX lock \(guess\)/,
     );
     await workbench.picture("locks-forgotten-row");
-    await panel.row(FORGOTTEN).locator("td").first().click();
+    await panel.row(FORGOTTEN).locator("td:not(.check-cell)").first().click();
     await panel.says(/Held for at least [1-5]\d min.* with no renewal seen/);
     await panel.press("Why?");
     await panel.says(/OBJECT IDLETIME/);
@@ -212,13 +213,13 @@ describe("locks in the workbench", () => {
     await panel.has(renewed, "Held long");
     await holders.renewAtShop(renewed, 2);
     await panel.has(renewed, "Stuck");
-    await panel.row(renewed).locator("td").first().click();
+    await panel.row(renewed).locator("td:not(.check-cell)").first().click();
     await panel.opened(`db2 › ${renewed}`);
     await panel.details.getByRole("button", { name: "Find Holder and Waiters" }).click();
     await workbench.dialog("Start Recording");
     await panel.says(/This lock appears when/);
     await panel.selectTab("Now");
-    await panel.row(renewed).locator("td").first().click();
+    await panel.row(renewed).locator("td:not(.check-cell)").first().click();
     await panel.opened(`db2 › ${renewed}`);
     await workbench.waitForHistory<Sighting>("locks", ({ id }) => id === computeDigest(`2/${renewed}`));
     await workbench.reload();

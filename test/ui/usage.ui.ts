@@ -73,7 +73,7 @@ describe("the Keys panel", () => {
   it("leads from the keys that never expire to their list", async () => {
     await panel.frame.getByRole("tab", { name: "Expiry" }).click();
     await panel.has("the buckets by time", (rows) => rows[0]?.[0] === "within 1 min" && rows[5]?.[0] === "never");
-    await panel.frame.locator("main tbody tr").last().locator("td").first().click();
+    await panel.frame.locator("main tbody tr").last().locator("td:not(.check-cell)").first().click();
     await workbench.picture("keys-expiry");
     await panel.frame.locator("section.details").getByRole("button", { name: "Show Keys" }).click();
     await panel.frame.locator(`.list table[aria-rowcount="${301 + 1}"]`).waitFor();
@@ -92,7 +92,12 @@ describe("the Keys panel", () => {
           .join() === "report,session:*,user:*",
     );
     await workbench.picture("keys-patterns");
-    await panel.frame.locator("main tbody tr").filter({ hasText: "user:*" }).locator("td").first().click();
+    await panel.frame
+      .locator("main tbody tr")
+      .filter({ hasText: "user:*" })
+      .locator("td:not(.check-cell)")
+      .first()
+      .click();
     await panel.button("Show Keys").click();
     await panel.has("users", (rows) => rows.length > 5 && rows.every(([name]) => name?.startsWith("user:")));
   });

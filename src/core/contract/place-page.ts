@@ -32,8 +32,6 @@ export interface PlaceOffer {
   readonly language?: QueryLanguage;
   /** True: its search takes `SearchRequest.keyTable`. */
   readonly hasKeyTable?: boolean;
-  /** The edits of each stored item that its search finds. */
-  readonly rowEdits?: readonly PageEdit[];
   /** The edit of the page's primary button. */
   readonly primary?: PageEdit;
   /** The edits in the page's menu. */

@@ -265,8 +265,8 @@ export interface SearchHit {
   readonly found: string;
   /** the `part` of its document in which the match was found; absent: the first, or unknown */
   readonly part?: string;
-  /** of a file: `row` is the index of the matching row, if the file was read as a table */
-  readonly file?: { readonly row?: number };
+  /** Present for a file or directory. `row` is the index of the matching row, if the file was read as a table. */
+  readonly file?: { readonly row?: number; readonly type?: "directory" };
   /** only for a message: its channel, as the target of the edit `publish` */
   readonly channel?: Address;
   /** only in a profiler */

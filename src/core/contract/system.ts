@@ -63,6 +63,12 @@ export interface System {
   readonly settings?: readonly SystemSetting[];
   /** The first segment of a path as titles and lists show it, if its row has another label: `db2` for `2`. */
   labelFirstSegment?(segment: string): string;
+  /**
+   * Says what the tree's row at an address can do, so that a page offers the same actions. It never asks the server.
+   * It returns undefined for what no page lists.
+   * @param type what only the server knows, if the page has read it: `hash`, `directory` or `tombstone`
+   */
+  traitsAt?(address: Address, type?: string): NodeTraits | undefined;
   /** the edits of its nodes */
   readonly edits?: readonly Edit[];
   /** Present if its items can be copied. */
@@ -440,6 +446,12 @@ export type NodePage = "entries" | "search" | "keys" | "directory" | "lag" | "li
 /** The detail of a row in the API, the command line and MCP. */
 export const getApiDetail = (node: Pick<Node, "detail" | "apiDetail"> | undefined): readonly Text[] | undefined =>
   node?.apiDetail ?? node?.detail;
+
+/** The members of a node that decide which actions it has. */
+export type NodeTraits = Pick<
+  Node,
+  "kind" | "expandable" | "readable" | "hasBytes" | "copyable" | "hasSchema" | "tabular" | "isTrashed" | "offers"
+>;
 
 /** The `kind` of a connection's own row, for features that show their state there. */
 export const CONNECTION_KIND = "connection";

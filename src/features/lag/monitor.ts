@@ -84,7 +84,7 @@ export class LagMonitor extends Monitor<LagSnapshot> {
   }
 
   /** Runs an edit of a stopped group's offsets, whose commit must not be taken for that of a consumer. */
-  async whileEditing(group: string, edit: () => Promise<void>): Promise<void> {
+  async whileEditing(group: string, edit: () => Promise<unknown>): Promise<void> {
     this.judge.noteEdit(group, Number.POSITIVE_INFINITY);
     try {
       await edit();

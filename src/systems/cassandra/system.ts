@@ -35,6 +35,9 @@ export const cassandra: System = {
       parse: parsePartition,
     },
   ],
+  // In a table without clustering columns, a row has the address of its partition.
+  traitsAt: ({ path }) =>
+    path.length > 2 ? { kind: "cassandra.row", readable: true, expandable: false, copyable: true } : undefined,
   menus: { crowded: { "table ": [] } },
   disclosure: {
     plainKinds: ["cassandra.keyspace", "cassandra.table", "cassandra.nodes", "cassandra.node"],

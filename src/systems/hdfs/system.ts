@@ -7,6 +7,7 @@ import { allowed } from "./allowed";
 import { EDITS_OF_HDFS } from "./edits/list";
 import { connectionSchema } from "./fields";
 import { parseTyped } from "./tree/target";
+import { getEntryTraits } from "./tree/traits";
 
 export const hdfs: System = {
   id: "hdfs",
@@ -45,6 +46,7 @@ export const hdfs: System = {
       format: (path) => `/${shownPath(path.slice(0, -1))}`,
     },
   },
+  traitsAt: getEntryTraits,
   menus: {
     crowded: {
       "(directory|file) ": ["move", "setPermission", "setReplication"],

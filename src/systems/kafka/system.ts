@@ -96,6 +96,13 @@ export const kafka: System = {
       format: (path) => (path[0] === "topics" ? shownPath(path.slice(1, 2)) : ""),
     },
   },
+  traitsAt(address, type) {
+    const is = parseTarget(address)?.is;
+    const row = { kind: `kafka.${is}`, readable: true, expandable: is !== "record" };
+    // Only decoding tells whether a record has a schema, so “Open Schema” says if it has none.
+    if (is === "record") return { ...row, copyable: type !== "tombstone", hasSchema: true };
+    return is === "topic" || is === "partition" || is === "group" ? row : undefined;
+  },
   menus: {
     fixedRows: {
       showBrokers: { segment: "brokers" },

@@ -39,6 +39,10 @@ export const memcached: System = {
     { name: "scanLimit", fallback: 1_000_000, range: [1_000, 100_000_000] },
   ],
   ...declareKeys(text("The name of a key. End it with * for all keys with this prefix.")),
+  traitsAt: (address) =>
+    parseTarget(address)?.kind === "name"
+      ? { kind: "memcached.key", readable: true, expandable: false, hasBytes: true, copyable: true }
+      : undefined,
   menus: { crowded: { "key ": [] } },
   disclosure: {
     plainKinds: ["memcached.namespace", "memcached.key", "memcached.slabs", "memcached.slab"],

@@ -7,7 +7,7 @@ import { allowed } from "./allowed";
 import { EDITS_OF_MONGODB } from "./edits/list";
 import { connectionSchema } from "./fields";
 import { offerPage } from "./page/offer";
-import { parseTyped } from "./tree/target";
+import { isDocument, parseTarget, parseTyped } from "./tree/target";
 
 export const mongodb: System = {
   id: "mongodb",
@@ -65,6 +65,10 @@ export const mongodb: System = {
           .join("."),
     },
   },
+  traitsAt: (address) =>
+    isDocument(parseTarget(address))
+      ? { kind: "mongodb.document", readable: true, expandable: false, copyable: true }
+      : undefined,
   menus: { crowded: { "(database|collection) ": [] } },
   disclosure: {
     plainKinds: ["mongodb.database", "mongodb.collection", "mongodb.view"],

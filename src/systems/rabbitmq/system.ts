@@ -5,7 +5,7 @@ import { declareListedNames } from "../kit/names/code-names";
 import { allowed } from "./allowed";
 import { EDITS_OF_RABBITMQ } from "./edits/list";
 import { connectionSchema } from "./fields";
-import { parseLagTarget, parseQueuePlace, parseTyped } from "./tree/target";
+import { parseLagTarget, parseQueuePlace, parseTarget, parseTyped } from "./tree/target";
 
 export const rabbitmq: System = {
   id: "rabbitmq",
@@ -47,6 +47,11 @@ export const rabbitmq: System = {
       marked: ["rabbitmq.vhost", "rabbitmq.queues"],
       shortcuts: [{ id: "search", title: text("Search Queues and Exchanges…") }],
     },
+  },
+  traitsAt(address) {
+    const is = parseTarget(address)?.is;
+    const isListed = is === "queue" || is === "exchange" || is === "connection" || is === "channel";
+    return isListed ? { kind: `rabbitmq.${is}`, readable: true, expandable: false } : undefined;
   },
   menus: {
     crowded: { "queues ": [], "queue ": ["publish", "move"], "exchange ": ["publish"] },

@@ -13,6 +13,7 @@ import { lagOffer } from "./lag/names";
 import { lockRows } from "./locks/offer";
 import { ALLOWED_REQUESTS } from "./permits/edits";
 import { isProfiler, PROFILER, profilerOffer, profilerShortcut } from "./profiler/offer";
+import { getKeyTraits } from "./tree/traits";
 
 export const redis: System = {
   id: "redis",
@@ -104,6 +105,7 @@ export const redis: System = {
       format: (path) => shownPath(path.slice(0, 1)),
     },
   },
+  traitsAt: (address, type) => (parseTarget(address)?.kind === "key" ? getKeyTraits(type) : undefined),
   menus: {
     fixedRows: {
       showInfo: { segment: "info" },

@@ -35,6 +35,10 @@ export const zookeeper: System = {
       parse: parseTyped,
     },
   ],
+  traitsAt: ({ path }) =>
+    path.length
+      ? { kind: "zookeeper.znode", readable: true, expandable: false, hasBytes: true, copyable: true }
+      : undefined,
   menus: { crowded: { "znode ": [] } },
   disclosure: {
     plainKinds: ["zookeeper.znode"],

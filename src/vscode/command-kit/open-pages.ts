@@ -10,7 +10,7 @@ interface OpenPage {
   /** When it last got the focus, by `performance.now()`. */
   focusedAt: number;
   /** Resolves with false if the page had nothing to do. */
-  run(command: PageCommand): Promise<boolean>;
+  run(command: PageCommand, argument?: string): Promise<boolean>;
 }
 
 const pages = new Set<OpenPage>();
@@ -23,7 +23,7 @@ export function listenToPage(panel: WebviewPanel, receive: (message: unknown) =>
   const page: OpenPage = {
     panel,
     focusedAt: 0,
-    run: (command) =>
+    run: (command, argument) =>
       new Promise((resolve, reject) => {
         const late = new Error(l10n.t("The page did not respond. Run the command again when it has loaded."));
         const timer = setTimeout(reject, MAX_WAIT_MS, late);
@@ -31,7 +31,7 @@ export function listenToPage(panel: WebviewPanel, receive: (message: unknown) =>
           clearTimeout(timer);
           resolve(isDone);
         });
-        void panel.webview.postMessage({ type: "command", command } satisfies CommandRequest);
+        void panel.webview.postMessage({ type: "command", command, argument } satisfies CommandRequest);
       }),
   };
   pages.add(page);

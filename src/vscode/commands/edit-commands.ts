@@ -6,6 +6,7 @@ import { text } from "../../core/text";
 import { formatValue } from "../../observer/decoding/formatted-value";
 import { type Command, pickConnection, pickOne } from "../command-kit/command";
 import { askAddress, formatPromptTitle } from "../command-kit/go-to";
+import { findActivePage } from "../command-kit/open-pages";
 import { canBeSaved } from "../documents/saving";
 import { ensureEditable, pickEditableConnection } from "../edits/allow-editing";
 import { type EditRunner, formatTitle } from "../edits/edit-runner";
@@ -28,6 +29,7 @@ export function editCommands(
     (view.system.edits ?? []).map((edit): [string, Command] => [
       `${view.system.id}.${edit.id}`,
       async (row?: Row, rows?: readonly Row[]) => {
+        if (!row && (await runOnPage(view, edit))) return;
         const targets = selectTargets(edit, row, rows?.filter(isRow) ?? (row ? [row] : view.selected));
         const addresses = targets.length ? targets : await askTarget(view, services, edit);
         if (!edit.asDocument) return editor.run(edit, addresses);
@@ -43,6 +45,12 @@ export function editCommands(
     ]),
   );
   return Object.fromEntries(commands);
+}
+
+/** From the palette, an edit takes the chosen rows of a page that was used after the tree. Returns whether it has. */
+async function runOnPage({ system, usedAt }: ClusterView, { id }: Edit): Promise<boolean> {
+  const page = findActivePage();
+  return page !== undefined && page.focusedAt > usedAt && page.run("itemAction", `${system.id}.${id}`);
 }
 
 /** Opens a value that can be saved as a document. Returns false if it is too large or not text. */

@@ -28,7 +28,7 @@ import type { FeatureContext, FeatureHost, RestorePanel } from "./frame/context"
 export class FeatureLoader {
   private readonly commands: Record<string, Command> = {};
   private readonly restorers = new Map<PanelId, RestorePanel>();
-  private readonly overlays = new Map<System, Overlays>();
+  private readonly overlays = new Map<string, Overlays>();
   private readonly context: Omit<FeatureContext, "preview">;
   private loaded?: Promise<ActiveFeatures>;
 
@@ -41,6 +41,7 @@ export class FeatureLoader {
       addCommands: (commands) => Object.assign(this.commands, commands),
       addRestorer: (feature, restore) => this.restorers.set(feature, restore),
       addOverlay: (system, overlay) => this.getOverlays(system).add(overlay),
+      findOverlay: (system) => this.overlays.get(system),
     };
   }
 
@@ -76,7 +77,7 @@ export class FeatureLoader {
   }
 
   getOverlays(system: System): Overlays {
-    return getOrCreate(this.overlays, system, () => {
+    return getOrCreate(this.overlays, system.id, () => {
       const lists = features.map((feature) => findTreeRows(feature, system)?.list);
       return new Overlays((expanded) => {
         if (expanded.some(({ kind }) => lists.includes(kind))) this.loadInBackground();

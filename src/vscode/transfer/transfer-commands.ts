@@ -7,11 +7,11 @@ import type { TransferHost } from "./transfers";
 
 /** “Export…”, “Import…” and “Copy To…” of each system. From the palette, they ask for a place. */
 export function transferCommands(views: readonly ClusterView[], host: TransferHost): Record<string, Command> {
-  const commands = TRANSFERS.map(({ system, id, on }): [string, Command] => [
+  const commands = TRANSFERS.map(({ system, id, on, many }): [string, Command] => [
     `${system}.${id}`,
     async (row?: Row, rows?: readonly Row[]) => {
       const selected = rows?.filter(isRow) ?? [];
-      const places = selectTargets({ on, many: id !== "importItems" }, row, selected);
+      const places = selectTargets({ on, many }, row, selected);
       const meant = row && selected.includes(row) ? selected : [row];
       const hasChildren = meant.some((one) => one?.type === "node" && one.node.expandable);
       const filter = hasChildren ? views.find((view) => view.system.id === system)?.tree.filter : undefined;

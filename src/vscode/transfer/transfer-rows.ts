@@ -8,15 +8,17 @@ export interface TransferRows {
   readonly id: TransferCommand;
   /** kinds of rows, as in `Edit.on` */
   readonly on: readonly string[];
+  /** True if it takes several rows at once. */
+  readonly many?: boolean;
 }
 
 /** The commands that move data, and their rows. */
 export const TRANSFERS: readonly TransferRows[] = systems.flatMap(({ id: system, transfer }): TransferRows[] => {
   if (!transfer) return [];
   const { sources, importers } = transfer;
-  const copy = { system, id: "copyTo", on: sources } as const;
+  const copy = { system, id: "copyTo", on: sources, many: true } as const;
   return importers
-    ? [{ system, id: "exportItems", on: sources }, { system, id: "importItems", on: importers }, copy]
+    ? [{ system, id: "exportItems", on: sources, many: true }, { system, id: "importItems", on: importers }, copy]
     : [copy];
 });
 

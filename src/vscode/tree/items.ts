@@ -3,7 +3,7 @@ import type { Color } from "../../connections/profile-fields";
 import type { ConnectionState } from "../../connections/session-pool";
 import { findMapping } from "../../core/address-mapping";
 import { shown } from "../../core/bytes";
-import type { Fact, Node, Tone } from "../../core/contract/system";
+import type { Connection, Fact, Node, Tone } from "../../core/contract/system";
 import { type Failure, type FailureCode, formatReason, isFailure } from "../../core/failure";
 import { count, duration, text } from "../../core/text";
 import { readableName } from "../../observer/readable-name";
@@ -11,6 +11,7 @@ import type { Sessions } from "../../observer/sessions";
 import { localize, localizeAll } from "../localize";
 import { supportsChildIds } from "./child-ids";
 import { buildClick } from "./clicks";
+import { buildContextValue } from "./context-value";
 import type { StaleRows } from "./live-rows";
 import {
   addressOfRow,
@@ -51,7 +52,7 @@ export function buildTreeItem(row: Row, look: (row: ParentRow) => ConnectionLook
     row.type === "connection"
       ? connectionItem(look(row), editable(row), extra)
       : row.type === "node"
-        ? nodeItem(row.node, editable(row), extra)
+        ? nodeItem(row.node, connectionOf(row), extra)
         : noteItem(row);
   if (row.type === "node") item.command = buildClick(row);
   // Without an ID, VS Code identifies a row by its label and its parent.
@@ -116,7 +117,7 @@ export function connectionIcon({ state, color, production }: Omit<ConnectionLook
   return new ThemeIcon(production ? "lock" : "server", color && new ThemeColor(`charts.${color}`));
 }
 
-function nodeItem(node: Node, mark: string, extra: Extra = {}): TreeItem {
+function nodeItem(node: Node, connection: Connection, extra: Extra = {}): TreeItem {
   const label = node.title ? localize(node.title) : shown(node.label);
   const item = new TreeItem(
     node.shortLabel ?? label,
@@ -130,30 +131,11 @@ function nodeItem(node: Node, mark: string, extra: Extra = {}): TreeItem {
   ]);
   const color = tone ? TONES[tone] : node.iconColor;
   item.iconPath = new ThemeIcon(extra.icon ?? node.icon, color ? new ThemeColor(color) : undefined);
-  item.contextValue = [buildContextValue(node) + mark, extra.marks ?? ""].join(" ").trimEnd();
+  item.contextValue = buildContextValue(node, connection, extra.marks);
   const role = node.role ? localize(node.role) : "";
   item.accessibilityInformation = { label: [role, label, item.description].filter(Boolean).join(", ") };
   return item;
 }
-
-/** For the `when` of menus: `node redis.key readable bytes expandable`. */
-const buildContextValue = ({
-  kind,
-  readable,
-  hasBytes,
-  expandable,
-  copyable,
-  hasSchema,
-  tabular,
-  isTrashed,
-  offers = [],
-}: Node): string => {
-  const can = [readable && "readable", hasBytes && "bytes", expandable && "expandable", copyable && "copyable"];
-  const marks = offers.map((feature) => `${feature}:offered`);
-  return ["node", kind, ...can, hasSchema && "schema", tabular && "tabular", isTrashed && "trashed", ...marks]
-    .filter(Boolean)
-    .join(" ");
-};
 
 /** For the title of a view. */
 export const formatAge = (stale: StaleRows | undefined): string =>

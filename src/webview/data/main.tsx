@@ -55,6 +55,7 @@ answerCommands(vscode, {
     return true;
   },
   clearFilter: () => view.clearFilter(),
+  itemAction: () => false,
 });
 const container = document.getElementById("panel");
 if (container)

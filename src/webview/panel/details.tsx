@@ -4,6 +4,8 @@ import { hasIcon } from "../shared/icons";
 import { MoreButton } from "../shared/menu";
 import { visibleText } from "../shared/text";
 import { usePanel } from "./hooks";
+import type { BoundAction } from "./item-actions";
+import { arrangeMenu } from "./item-menu";
 import { cellText } from "./lines";
 import type { DetailsMessage } from "./model";
 import type { Row } from "./protocol/table";
@@ -15,6 +17,8 @@ interface DetailsProps {
   /** absent if the row no longer exists or has not arrived yet */
   readonly row: Row | undefined;
   readonly message: DetailsMessage | undefined;
+  /** The actions that the row shares with the tree. */
+  readonly itemActions: readonly BoundAction[];
   readonly onClose: () => void;
   readonly onAction: (action: string, row: string) => void;
 }
@@ -23,15 +27,26 @@ interface DetailsProps {
 const MAX_ICONS = 3;
 
 /** The pane of the open row. */
-export function Details({ sash, row, message, onClose, onAction }: DetailsProps) {
+export function Details({ sash, row, message, itemActions, onClose, onAction }: DetailsProps) {
   const { words, actions } = usePanel();
   const title = message?.title ?? cellText(Object.values(row?.cells ?? {})[0]);
   const offered = (message?.actions ?? [])
     .flatMap((id) => actions.get(id) ?? [])
     .map((action) => ({ ...action, onPick: () => message && onAction(action.id, message.row) }));
   const labelled = offered.filter(({ hasLabel }) => hasLabel);
-  const icons = offered.filter(({ hasLabel, icon }) => !hasLabel && hasIcon(icon)).slice(0, MAX_ICONS);
-  const others = offered.filter((action) => !action.hasLabel && !icons.includes(action));
+  const plain = offered.filter(({ hasLabel }) => !hasLabel);
+  const shared = itemActions.filter(({ id }) => !offered.some((own) => own.id === id));
+  // The page's main action comes first, and then the daily verbs.
+  const icons = [...plain.slice(0, 1), ...shared, ...plain.slice(1)]
+    .filter(({ icon }) => hasIcon(icon))
+    .slice(0, MAX_ICONS);
+  const others = [
+    ...plain.filter((action) => !icons.includes(action)),
+    ...arrangeMenu(
+      shared.filter((action) => !icons.includes(action)),
+      words.more,
+    ),
+  ];
   return (
     <section class="details" aria-label={words.details}>
       {sash}

@@ -5,11 +5,12 @@ import { buildCountItems } from "../shared/count-controls";
 import { Icon } from "../shared/icons";
 import { figure, fill } from "../shared/text";
 import { usePanel } from "./hooks";
+import { bindActions, hasSelection } from "./item-actions";
 import { LastEdit } from "./last-edit";
 import { isNarrowed } from "./lines";
 import type { LinesProps, PanelModel, PanelProps } from "./model";
 import { NewRowEditor } from "./new-row";
-import type { Column, Sort } from "./protocol/table";
+import type { Column, Row, Sort } from "./protocol/table";
 import { listShownColumns } from "./shown-columns";
 import { Table } from "./table";
 import { VisibleRowsReporter } from "./visible-rows-reporter";
@@ -37,6 +38,7 @@ export function MainTable({
   const shown = useRef({ columns, lines });
   if (!editing || !shown.current.lines.some(({ row }) => row.id === editing.row)) shown.current = { columns, lines };
 
+  const canCheck = ({ menu }: Row) => menu !== undefined || Boolean(frame.selection?.length);
   const isSelected = frame.filtering === "select" || frame.filtering === "group";
   const isFiltered = store.rows.length > 0 || (isSelected && isNarrowed(choices));
   const isLoading = !taken || taken.isLoading;
@@ -66,13 +68,14 @@ export function MainTable({
             }
             open={open}
             selection={
-              frame.selection?.length ? { checked, onCheck: (rows, isOn) => model.check(rows, isOn) } : undefined
+              hasSelection(state) ? { checked, canCheck, onCheck: (rows, isOn) => model.check(rows, isOn) } : undefined
             }
             editor={{ editing, onChange: (next) => model.edit(next), onSave: () => model.saveEdit() }}
             onOpen={(row) => model.choose({ open: row })}
             renderFirstRow={state.adding && (() => <NewRowEditor model={model} adding={state.adding} />)}
             onFold={onFold}
             onAction={model.act}
+            listItemActions={(rows) => bindActions(model, rows)}
             onCopy={(row) => model.post({ type: "copy", rows: [row] })}
             onCell={(action, row, column) => model.post({ type: "cell", action, row, column })}
             onWhyNot={setWhyNot}

@@ -15,9 +15,17 @@ import { Details } from "./details";
 import { GridTab, useGridItems } from "./grid-tab";
 import { Header } from "./header";
 import { PanelContext, type PanelInfo } from "./hooks";
-import { buildLines, filterRows, type Line } from "./lines";
+import { bindActions } from "./item-actions";
+import { buildLines, type Line } from "./lines";
 import { MainTable } from "./main-table";
-import { inTrouble, type PanelModel, type PanelProps, type PanelState, type SavedState } from "./model";
+import {
+  inTrouble,
+  listNarrowedRows,
+  type PanelModel,
+  type PanelProps,
+  type PanelState,
+  type SavedState,
+} from "./model";
 import { OverviewSection } from "./overview";
 import { type FromGrid, PageModel } from "./page-model";
 import type { FromPanel, ToPage } from "./protocol/messages";
@@ -80,6 +88,7 @@ function Panel({ model, state, frame }: PanelProps) {
   const top = useRef<HTMLElement>(null);
   const { choices, taken, store } = state;
   const { open } = choices;
+  const openRow = open === undefined ? undefined : store.byId.get(open);
   const usualSide = useDetailsSide();
   const side = frame.hasFewRows ? "below" : usualSide;
   // Decided when the details open, so that they do not move as rows come and go.
@@ -167,7 +176,8 @@ function Panel({ model, state, frame }: PanelProps) {
             <Details
               sash={fitsRows ? null : <Sash side={side} initial={share} label={frame.words.resize} kept={vscode} />}
               key={open}
-              row={store.byId.get(open)}
+              row={openRow}
+              itemActions={openRow ? bindActions(model, [openRow]) : []}
               message={state.details}
               onClose={close}
               onAction={model.act}
@@ -207,17 +217,12 @@ function Announcer({ state: { store, taken } }: { readonly state: PanelState }) 
   );
 }
 
-function useLines(
-  { store, choices: { filter, facets, sort: chosen }, frame, taken }: PanelState,
-  folded: ReadonlyMap<string, boolean>,
-): readonly Line[] {
+function useLines(state: PanelState, folded: ReadonlyMap<string, boolean>): readonly Line[] {
+  const { store, frame, taken } = state;
+  const { filter, facets, sort: chosen } = state.choices;
   const sort = taken?.isSorted ? undefined : (chosen ?? frame?.sort);
   const locale = frame?.locale ?? "en";
-  const local = frame?.filtering === "find" ? "" : filter;
-  const narrowed = useMemo(
-    () => (frame?.filtering === "group" ? store.rows : filterRows(store.rows, { filter: local, facets })),
-    [store, local, facets, frame?.filtering],
-  );
+  const narrowed = useMemo(() => listNarrowedRows(state), [store, filter, facets, frame?.filtering]);
   return useMemo(
     () =>
       buildLines(narrowed, { sort, locale, isOpen: (row) => !(folded.get(row) ?? store.byId.get(row)?.startsFolded) }),

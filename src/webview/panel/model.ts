@@ -1,7 +1,7 @@
 import type { KeptChoices } from "../data/kept-view";
 import type { CountChoices } from "../shared/count";
 import type { KeptWidths } from "../shared/kept-widths";
-import type { Line } from "./lines";
+import { filterRows, type Line } from "./lines";
 import type { Choices, Content, Frame, FromPanel, SavedTab, Status, ToPanel } from "./protocol/messages";
 import type { SearchChoices } from "./protocol/search";
 import type { CellEdit, NewRow, NewValues, Row } from "./protocol/table";
@@ -305,6 +305,12 @@ export class PanelModel {
     this.state = { ...this.state, ...change };
     for (const listener of this.listeners) listener();
   }
+}
+
+/** The rows that pass the filter and the facets, as far as the webview applies those. */
+export function listNarrowedRows({ store, frame, choices: { filter, facets } }: PanelState): readonly Row[] {
+  if (frame?.filtering === "group") return store.rows;
+  return filterRows(store.rows, { filter: frame?.filtering === "find" ? "" : filter, facets });
 }
 
 export const inTrouble = (rows: readonly Row[]): number =>

@@ -2,7 +2,7 @@ import { KeptView } from "../data/kept-view";
 import type { FromData } from "../data/protocol";
 import type { PageCommands } from "../shared/page-commands";
 import { PanelModel, type SavedState } from "./model";
-import { clearPanelFilter, refreshPanel } from "./panel-commands";
+import { clearPanelFilter, refreshPanel, runItemAction } from "./panel-commands";
 import type { Choices, FromPanel, ToPage } from "./protocol/messages";
 
 export interface FromGrid {
@@ -24,6 +24,7 @@ export class PageModel {
   grid: KeptView;
   private visit: number | undefined;
   readonly commands: PageCommands = {
+    itemAction: (command) => runItemAction(this.model, command),
     refresh: () => refreshPanel(this.model),
     clearFilter: () => (this.model.state.frame?.hasGrid ? this.grid.clearFilter() : clearPanelFilter(this.model)),
   };

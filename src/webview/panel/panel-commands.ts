@@ -1,4 +1,5 @@
-import type { PanelModel } from "./model";
+import { bindActions } from "./item-actions";
+import { listNarrowedRows, type PanelModel } from "./model";
 import { ALL_TIME, EVERYTHING } from "./search/choices";
 import { withMeaning } from "./search/meaning";
 
@@ -21,4 +22,15 @@ export function clearPanelFilter(model: PanelModel): boolean {
   if (model.state.frame?.filtering !== "search" || !isNarrowed) return isFiltered;
   model.search({ ...withMeaning(search, "text"), ...ALL_TIME, text: "", key: "", partitions: "", conditions: [] });
   return true;
+}
+
+/** Runs a command on the checked rows, or else on the open one. Returns false if they do not have it. */
+export function runItemAction(model: PanelModel, command: string | undefined): boolean {
+  const { checked, choices } = model.state;
+  const rows = listNarrowedRows(model.state).filter(({ id }) =>
+    checked?.size ? checked.has(id) : id === choices.open,
+  );
+  const action = bindActions(model, rows).find((one) => one.command === command);
+  action?.onPick();
+  return action !== undefined;
 }

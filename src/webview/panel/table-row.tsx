@@ -4,6 +4,7 @@ import { CellEditor, type Editor, findEditText, listEdits } from "./cell-editor"
 import { type FittedColumn, INDENT, isField } from "./column-widths";
 import { usePanel } from "./hooks";
 import type { Line } from "./lines";
+import type { RowSelection } from "./row-selection";
 
 interface RowProps {
   readonly id: string;
@@ -17,7 +18,7 @@ interface RowProps {
   readonly tree: boolean;
   readonly hasActions: boolean;
   /** Undefined: the table has no check boxes. */
-  readonly isChecked?: boolean;
+  readonly selection?: RowSelection;
   readonly editor?: Editor;
 }
 
@@ -26,7 +27,7 @@ const FRESH_MS = 4_000;
 
 /** One row. The table handles its clicks, by the `data-…` attributes. */
 export function TableRow(props: RowProps) {
-  const { id, index, line, columns, shapes, active, selected, tree, hasActions, isChecked, editor } = props;
+  const { id, index, line, columns, shapes, active, selected, tree, hasActions, selection, editor } = props;
   const { row, level, position, size, open } = line;
   const { highlight, words, skew } = usePanel();
   const isFresh = row.changedAt !== undefined && Date.now() + skew - row.changedAt < FRESH_MS;
@@ -44,9 +45,11 @@ export function TableRow(props: RowProps) {
       data-index={index}
       {...treeAttributes}
     >
-      {isChecked === undefined ? null : (
+      {selection === undefined ? null : (
         <td class="check-cell" data-check>
-          <input type="checkbox" tabIndex={-1} checked={isChecked} aria-label={words.selectRow} />
+          {selection.canCheck(row) ? (
+            <input type="checkbox" tabIndex={-1} checked={selection.checked.has(row.id)} aria-label={words.selectRow} />
+          ) : null}
         </td>
       )}
       {columns.map((column, at) => {
@@ -79,7 +82,7 @@ export function TableRow(props: RowProps) {
       {hasActions ? (
         <td class="row-actions">
           {/* The buttons must not cover a field, or a cell that a double click edits. */}
-          {edits.length || columns.some(isField) ? null : <RowActions ids={row.actions ?? []} />}
+          {edits.length || columns.some(isField) ? null : <RowActions row={row} />}
         </td>
       ) : null}
     </tr>
@@ -95,11 +98,11 @@ const Twistie = ({ level, open }: { readonly level: number; readonly open?: bool
 /** Buttons cover the last cell, so a row with more actions has two of them and a button for its menu. */
 const MAX_BUTTONS = 3;
 
-function RowActions({ ids }: { readonly ids: readonly string[] }) {
+function RowActions({ row }: Pick<Line, "row">) {
   const { actions, words } = usePanel();
-  const offered = ids.flatMap((id) => actions.get(id) ?? []);
+  const offered = (row.actions ?? []).flatMap((id) => actions.get(id) ?? []);
   const withIcons = offered.filter(({ icon }) => hasIcon(icon));
-  const hasMenu = offered.length > Math.min(MAX_BUTTONS, withIcons.length);
+  const hasMenu = row.menu !== undefined || offered.length > Math.min(MAX_BUTTONS, withIcons.length);
   const button = { type: "button", class: "icon-button", tabIndex: -1 } as const;
   return (
     <>

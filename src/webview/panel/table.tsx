@@ -21,6 +21,8 @@ import {
   widenColumns,
 } from "./column-widths";
 import { usePanel } from "./hooks";
+import { type BoundAction, listChecked } from "./item-actions";
+import { arrangeMenu } from "./item-menu";
 import { cellText, foldEffect, type Line, nextSort } from "./lines";
 import type { Cell, CellAction, Column, Row, Sort } from "./protocol/table";
 import { CheckAll, type RowSelection, useToggle } from "./row-selection";
@@ -60,12 +62,16 @@ interface TableProps {
   readonly valueColumn?: Column;
   readonly selection?: RowSelection;
   readonly editor?: Editor;
+  /** Returns the actions that one row, or several checked ones, share with the tree. */
+  readonly listItemActions?: (rows: readonly Row[]) => readonly BoundAction[];
 }
 
 /** pixels, left and right together: as in the style sheet */
 const ROW_PADDING = 16;
 /** Pixels of the column of check boxes. */
 const CHECK_WIDTH = 30;
+
+const ITEM_KEYS: Readonly<Record<string, BoundAction["key"]>> = { Delete: "delete", F2: "rename" };
 
 /**
  * A table that renders only its visible rows. It is one tab stop: the arrow keys move the active cell, which
@@ -137,7 +143,7 @@ export function Table(props: TableProps) {
   };
   useLayoutEffect(() => editing && setActive(editing), [editing?.row, editing?.column, editing?.isSaving]);
   const tree = lines.some((line) => line.open !== undefined);
-  const hasActions = lines.some(({ row }) => row.actions?.length);
+  const hasActions = lines.some(({ row }) => row.actions?.length || row.menu);
 
   // The active row is found by its id. If it no longer exists, the row at its index becomes active.
   const activeId = active?.row ?? open;
@@ -163,18 +169,27 @@ export function Table(props: TableProps) {
     props.onWhyNot?.(undefined);
   };
 
+  /** As in a tree, the menu and the keys of a checked row mean all checked rows. */
+  const listMeant = (row: Row) => (selection?.checked.has(row.id) ? listChecked(lines, selection.checked) : [row]);
+  const listItemActions = (row: Row) => props.listItemActions?.(listMeant(row)) ?? [];
+
   const getCellActions = (row: Row, column: string): CellActions => {
     const { onCell, onCopy } = props;
     const cell = row.cells[column];
     const edit = findEdit(row, column) ?? findEdit(row);
-    const items = [
-      onOpen && { id: "open", label: words.openRow, onPick: () => onOpen(row.id) },
+    const shared = listItemActions(row);
+    const own = (row.actions ?? []).flatMap((id) => actions.get(id) ?? []);
+    const ofOneRow = [
+      onOpen && !row.link ? { id: "details", label: words.openRow, onPick: () => onOpen(row.id) } : undefined,
       edit && { id: "editCell", label: words.editCell, icon: "edit", onPick: edit },
-      ...(row.actions ?? [])
-        .flatMap((id) => actions.get(id) ?? [])
-        .map((action) => ({ ...action, onPick: () => props.onAction?.(action.id, row.id) })),
+      ...own.map((action) => ({ ...action, onPick: () => props.onAction?.(action.id, row.id) })),
+      ...arrangeMenu(
+        shared.filter(({ id }) => !row.actions?.includes(id)),
+        words.more,
+      ),
       onCopy && { id: "copyRow", label: words.copyRowAs, icon: "copy", onPick: () => onCopy(row.id) },
     ].filter((item) => item !== undefined);
+    const items = shared.length && listMeant(row).length > 1 ? arrangeMenu(shared, words.more) : ofOneRow;
     // Drawings and times that tick have no value to search for.
     if (!onCell || !cellText(cell))
       return { items, copy: () => void navigator.clipboard.writeText(readCell(cell, panel)) };
@@ -197,6 +212,12 @@ export function Table(props: TableProps) {
     return key === "Enter" && row.id === open ? findDefault(row) : undefined;
   };
 
+  const findItemAction = (key: string, row: Row) => {
+    const wanted = ITEM_KEYS[key];
+    const isUnclear = selection?.checked.size && !selection.checked.has(row.id);
+    return wanted && !isUnclear ? listItemActions(row).find((action) => action.key === wanted) : undefined;
+  };
+
   const onKeyDown = (event: KeyboardEvent) => {
     // The user moves on while a cell is saved. If that key were dropped, the next edit would overwrite the same cell.
     const movesOn = editing?.isSaving && isInEditor(event) && /^(Arrow|Page|Home|End)/.test(event.key);
@@ -208,6 +229,7 @@ export function Table(props: TableProps) {
     const fold = activeAt > 0 ? undefined : foldEffect(event.key, lines, activeIndex);
     const step = SIDEWAYS[event.key];
     const action = line && findKeyAction(event.key, line.row);
+    const itemAction = line && findItemAction(event.key, line.row);
     const next = target ?? (fold && "to" in fold ? fold.to : undefined);
     if (next !== undefined) {
       activate(next);
@@ -216,13 +238,14 @@ export function Table(props: TableProps) {
     } else if (fold && "open" in fold && line) onFold?.(line.row.id, fold.open);
     else if (event.key === "F2" && line) {
       reveal(activeIndex);
-      (findEdit(line.row, activeColumn) ?? findEdit(line.row))?.();
+      (findEdit(line.row, activeColumn) ?? findEdit(line.row) ?? itemAction?.onPick)?.();
     } else if (step) {
       const column = rowColumns[Math.max(0, activeAt + step)]?.id ?? activeColumn;
       activate(activeIndex, column);
       gridActions.revealColumn(column);
     } else if (event.key === " " && selection) toggle(activeIndex, event.shiftKey);
     else if (line && action) props.onAction?.(action, line.row.id);
+    else if (itemAction) itemAction.onPick();
     else if (line && (event.key === "Enter" || event.key === " ")) press(line);
     else return;
     event.preventDefault();
@@ -233,6 +256,8 @@ export function Table(props: TableProps) {
     column: target.closest("[data-cell]")?.getAttribute("data-cell") ?? undefined,
   });
 
+  const isSelecting = ({ shiftKey, ctrlKey, metaKey }: MouseEvent) => selection && (shiftKey || ctrlKey || metaKey);
+
   const onClick = (event: MouseEvent) => {
     if (!(event.target instanceof Element) || isInEditor(event)) return;
     const { index, column } = locate(event.target);
@@ -242,7 +267,7 @@ export function Table(props: TableProps) {
     grid.current?.focus({ preventScroll: true });
     const action = event.target.closest("[data-action]")?.getAttribute("data-action");
     if (action) props.onAction?.(action, line.row.id);
-    else if (event.target.closest("[data-check]")) toggle(index, event.shiftKey);
+    else if (event.target.closest("[data-check]") || isSelecting(event)) toggle(index, event.shiftKey, active?.row);
     else if (event.target.closest("[data-menu]"))
       gridActions.openCellMenu(getCellActions(line.row, activeColumn), event);
     else if (line.open !== undefined && event.target.closest("[data-twistie]")) onFold?.(line.row.id, !line.open);
@@ -299,6 +324,8 @@ export function Table(props: TableProps) {
       }}
       onKeyDown={onKeyDown}
       onClick={onClick}
+      // Otherwise Shift+click would also select the text of the rows.
+      onMouseDown={(event) => isSelecting(event) && !isInEditor(event) && event.preventDefault()}
       onContextMenu={onContextMenu}
     >
       <TableHead
@@ -324,7 +351,7 @@ export function Table(props: TableProps) {
               index={index}
               line={line}
               columns={listRowColumns(columns, line.row, props.valueColumn)}
-              isChecked={selection?.checked.has(line.row.id)}
+              selection={selection}
               editor={editor}
               shapes={shapes}
               active={index === activeIndex ? activeColumn : undefined}

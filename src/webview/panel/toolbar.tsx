@@ -1,9 +1,11 @@
 import { ActionButton, FilterBox, ModeButton } from "../shared/controls";
 import { Icon } from "../shared/icons";
+import { MoreButton } from "../shared/menu";
 import { figure, fill } from "../shared/text";
 import { Ticking } from "./cell";
 import { FacetMenus } from "./facets";
 import { FieldMenu } from "./field-menu";
+import { bindToSelection, hasSelection, listChecked } from "./item-actions";
 import { isNarrowed } from "./lines";
 import type { LinesProps } from "./model";
 import type { Scan } from "./protocol/messages";
@@ -97,13 +99,14 @@ function Extent({ model, state: { taken, store, choices }, frame: { words, local
 export function TableButtons({
   model,
   state: { checked, choices },
-  frame: { words, locale, toolbar, selection },
+  frame: { words, locale, toolbar, selection = [] },
   lines,
 }: LinesProps) {
-  const listed = selection ? lines.map(({ row }) => row.id) : [];
-  const rows = listed.filter((id) => checked?.has(id));
-  const onMatching = selection?.flatMap(({ id, matching }) => (matching ? { id, ...matching } : []));
-  if (rows.length === 0 && onMatching?.length && isNarrowed(choices))
+  const listed = selection.length ? lines.map(({ row }) => row.id) : [];
+  const chosen = hasSelection(model.state) ? listChecked(lines, checked) : [];
+  const rows = chosen.map(({ id }) => id);
+  const onMatching = selection.flatMap(({ id, matching }) => (matching ? { id, ...matching } : []));
+  if (rows.length === 0 && onMatching.length && isNarrowed(choices))
     return (listed.length ? onMatching : []).map(({ id, label, title }) => (
       <ActionButton
         key={id}
@@ -111,11 +114,13 @@ export function TableButtons({
         onPress={() => model.post({ type: "actionOnAll", action: id, rows: listed })}
       />
     ));
-  if (!selection || rows.length === 0)
+  if (rows.length === 0)
     return toolbar?.map((action) => (
       <ActionButton key={action.id} action={action} onPress={() => model.act(action.id, "")} />
     ));
   const count = figure(rows.length, locale);
+  const shared = bindToSelection(model, chosen).filter(({ id }) => !selection.some((own) => own.id === id));
+  const others = shared.filter(({ icon }) => !icon);
   return (
     <>
       <span class="muted">{fill(words.selected, count)}</span>
@@ -126,6 +131,10 @@ export function TableButtons({
           onPress={() => model.post({ type: "actionOnAll", action: id, rows })}
         />
       ))}
+      {shared.map(
+        ({ id, label, icon, onPick }) => icon && <ActionButton key={id} action={{ label }} onPress={onPick} />,
+      )}
+      {others.length ? <MoreButton label={words.selectionActions} items={others} /> : null}
     </>
   );
 }

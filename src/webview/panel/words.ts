@@ -34,6 +34,7 @@ export const WORDS = {
   copyRows: translate("Copy…"),
   exportRows: translate("Export…"),
   rowActions: translate("Other Actions"),
+  selectionActions: translate("Actions for the Selected Rows"),
   rowMenu: translate("All Actions (Shift+F10)"),
   taken: translate("As of {0}"),
   oneWarning: translate("1 warning"),

@@ -6,6 +6,7 @@ export function answerCommands(host: { postMessage(event: CommandEvent): void },
   window.addEventListener("focus", reportFocus);
   if (document.hasFocus()) reportFocus();
   window.addEventListener("message", ({ data }: MessageEvent<CommandRequest>) => {
-    if (data.type === "command") host.postMessage({ type: "commandResult", isDone: commands[data.command]() });
+    if (data.type === "command")
+      host.postMessage({ type: "commandResult", isDone: commands[data.command](data.argument) });
   });
 }

@@ -10,7 +10,7 @@ export interface CellActions {
   readonly copy?: () => void;
   readonly filter?: () => void;
   readonly find?: () => void;
-  /** The entries of its row, which follow those of the cell. */
+  /** The entries of its row, which come before those of the cell. */
   readonly items: readonly MenuItem[];
 }
 
@@ -52,12 +52,12 @@ export function useGridActions({ grid, words, sizes, measure, getColumnItems }: 
 
   /** Opens the menu at the pointer, or for a key below the active cell. */
   const openCellMenu = ({ copy, filter, find, items: ofRow }: CellActions, event?: MouseEvent) => {
-    const items = [
+    const ofCell = [
       copy && { id: "copyCell", label: words.copyCell, icon: "copy", onPick: copy },
       filter && { id: "filterByCell", label: words.filterByCell, icon: "filter", onPick: filter },
       find && { id: "findCell", label: words.findCell, icon: "search", onPick: find },
-      ...ofRow.map((item, at) => ({ startsGroup: at === 0, ...item })),
     ].filter((item) => item !== undefined);
+    const items = [...ofRow, ...ofCell.map((item, at) => ({ ...item, startsGroup: at === 0 }))];
     const active = grid.current?.querySelector("td.active") ?? grid.current?.querySelector("tr.active");
     const { left = 0, bottom = 0 } = active?.getBoundingClientRect() ?? {};
     const { x, y } = event && event.target !== grid.current ? event : { x: left, y: bottom };

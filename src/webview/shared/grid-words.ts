@@ -6,7 +6,7 @@ export const GRID_WORDS = {
   resizeHint: translate("Drag or double-click to resize, or press Shift+← or Shift+→ in the column."),
   fitColumn: translate("Fit Column to Content"),
   resetWidths: translate("Reset Column Widths"),
-  copyCell: translate("Copy"),
+  copyCell: translate("Copy Cell"),
   copyRowAs: translate("Copy Row…"),
   filterByCell: translate("Filter by This Value"),
   findCell: translate("Find Everywhere"),

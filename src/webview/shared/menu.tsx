@@ -90,6 +90,7 @@ export function Menu({ menu, onClose }: { readonly menu: MenuRequest; readonly o
           >
             {icon && hasIcon(icon) ? <Icon name={icon} /> : <span class="icon" />}
             {label}
+            {items ? <Icon name="chevron-right" /> : null}
           </button>
         ),
       )}

@@ -1,17 +1,19 @@
-// The messages by which the palette's Refresh and Clear Filter reach a page or a data file.
+// The messages by which the palette's Refresh, Clear Filter and edits reach a page or a data file.
 
-export type PageCommand = "refresh" | "clearFilter";
+export type PageCommand = "refresh" | "clearFilter" | "itemAction";
 
 export interface CommandRequest {
   readonly type: "command";
   readonly command: PageCommand;
+  /** For "itemAction": the ID of its command, such as `redis.delete`. */
+  readonly argument?: string;
 }
 
 export type CommandEvent =
   /** VS Code tells the host which tab is active, but not whether it has the focus. */
   | { readonly type: "focused" }
-  /** `isDone` is false if the page had nothing to refresh or to clear. */
+  /** `isDone` is false if the page had nothing to refresh, to clear or to act on. */
   | { readonly type: "commandResult"; readonly isDone: boolean };
 
 /** What a page does for each command. It returns `isDone`. */
-export type PageCommands = Readonly<Record<PageCommand, () => boolean>>;
+export type PageCommands = Readonly<Record<PageCommand, (argument?: string) => boolean>>;

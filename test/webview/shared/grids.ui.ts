@@ -127,14 +127,14 @@ describe("tables", () => {
       it("has the focus at once, and copies, filters by and finds the active cell", async () => {
         await open();
         await press("ArrowDown", "ArrowRight", "Control+c", "Shift+F10");
-        assert.deepEqual((await find(".menu button").allInnerTexts()).slice(0, 3), [
-          "Copy",
+        assert.deepEqual((await find(".menu button").allInnerTexts()).slice(-3), [
+          "Copy Cell",
           "Filter by This Value",
           "Find Everywhere",
         ]);
         assert.deepEqual(await panel.accessibility(), []);
         await panel.picture(`cell-menu-${grid.bundle}`);
-        await press("ArrowDown", "Enter", "ArrowUp", "ArrowLeft");
+        await press("End", "ArrowUp", "Enter", "ArrowUp", "ArrowLeft");
         assert.equal(await readActive(), "Rider 1");
         await panel.page.getByText("https://shop.example/", { exact: true }).click({ button: "right" });
         await panel.page.getByRole("menuitem", { name: "Find Everywhere" }).click();

@@ -23,8 +23,7 @@ import {
   string,
 } from "../client/path";
 import { unfinishedUpload } from "../edits/transfer/local-files";
-import { findFormerStart } from "../edits/trash-names";
-import { parseTarget } from "./target";
+import { getEntryTraits } from "./traits";
 
 export const childNode = (parent: Address, status: FileStatus): Node =>
   nodeAt(child(parent, status.name), status.name, status);
@@ -35,27 +34,21 @@ export const buildNode = (address: Address, path: Path, status: FileStatus): Nod
 function nodeAt(address: Address, name: string, status: FileStatus): Node {
   const label = shown(name);
   const shortLabel = shortenTaskOutput(label);
-  const isTrashed = address.path.includes(".Trash") && findFormerStart(parseTarget(address) ?? []) !== undefined;
   const main = KINDS[status.type].main(status);
   // Directories that HDFS creates by itself, such as `/`, may have no time.
   const modified = status.modified ? [age(status.modified)] : [];
   return {
     address: { profile: address.profile, connection: address.connection, path: address.path },
-    kind: `hdfs.${status.type}`,
+    ...getEntryTraits(address, status.type),
     label,
     ...(label === name ? {} : { name }),
     ...(shortLabel !== label && { shortLabel }),
-    ...(isTrashed && { isTrashed }),
     apiDetail: [...(status.type === "directory" ? [] : main), ...modified, ...attributeDetail(status)],
     detail: [...main, ...modified],
     icon: unfinishedUpload(name) === undefined ? KINDS[status.type].icon : "cloud-upload",
-    expandable: status.type === "directory",
     ...(status.type === "directory" && { opens: "directory" }),
-    readable: status.type === "file",
-    hasBytes: status.type === "file",
     ...(status.type === "file" && status.length !== undefined ? { size: Number(status.length) } : {}),
     ...(status.modified ? { modified: status.modified } : {}),
-    tabular: status.type !== "symlink",
     role: KINDS[status.type].role,
   };
 }

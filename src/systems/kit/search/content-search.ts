@@ -212,7 +212,7 @@ class ItemName {
 }
 
 export const hitAt = (
-  { address, modified, tabular }: Reading["node"],
+  { address, modified, tabular, expandable }: Reading["node"],
   found: string,
   item: SearchHit["item"],
 ): SearchHit =>
@@ -224,7 +224,7 @@ export const hitAt = (
         found,
         item,
         ...(modified === undefined ? {} : { time: modified }),
-        ...(tabular && { file: {} }),
+        ...(tabular && { file: expandable ? { type: "directory" } : {} }),
       };
 
 function locateMatch({ contents, locateRow, at }: Part, index: number): Partial<SearchHit> | undefined {

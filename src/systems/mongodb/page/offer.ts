@@ -47,10 +47,6 @@ export function offerPage(address: Address): PlaceOffer | undefined {
     icon: "json",
     language: LANGUAGE,
     primary: { id: "insertDocument", icon: "add" },
-    rowEdits: [
-      { id: "cloneDocument", icon: "copy" },
-      { id: "deleteDocument", icon: "trash" },
-    ],
     page: {
       label: text("Documents"),
       tabs: [

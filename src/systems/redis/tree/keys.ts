@@ -9,6 +9,7 @@ import type { LongNamed } from "../../kit/names/scanner";
 import type { KeySummary } from "../keys/summaries";
 import { formatMemory } from "../values/memory";
 import { isCollection, TYPES } from "../values/types";
+import { getKeyTraits } from "./traits";
 
 /** @param above number of bytes of the name that the parent row already shows */
 export function keyNode(database: Address, key: Uint8Array, above: number, look: KeySummary): Node {
@@ -19,24 +20,19 @@ export function keyNode(database: Address, key: Uint8Array, above: number, look:
   const apiDetail = [...(gone ? [GONE] : formatDetail(look)), ...notes];
   return {
     address: child(database, key),
-    kind: "redis.key",
+    ...getKeyTraits(look.type),
     ...labelBelow(key, above),
     detail: gone || look.denied ? apiDetail : [...formatRow(look), ...notes],
     apiDetail,
     icon: gone ? "circle-slash" : (style?.icon ?? "symbol-key"),
     ...(style && { iconColor: style.color }),
     ...(gone || look.denied ? { tone: "muted" as const } : {}),
-    expandable: false,
-    readable: !gone,
-    hasBytes: look.type === "string",
     ...(isCollection(look.type) ? collectionMarks(look.type) : {}),
-    ...(gone ? {} : { copyable: true }),
     role: look.type === undefined || gone ? text("key") : verbatim(shown(look.type)),
   };
 }
 
 const collectionMarks = (type: CollectionType): Partial<Node> => ({
-  offers: type === "stream" ? ["entries", "lag", "search"] : ["entries", "search"],
   opens: "entries",
   collectionType: type,
 });

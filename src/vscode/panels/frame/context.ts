@@ -32,4 +32,6 @@ export interface FeatureContext extends FeatureHost {
   addCommands(commands: Readonly<Record<string, Command>>): void;
   addRestorer(panel: PanelId, restore: RestorePanel): void;
   addOverlay(system: System, overlay: Overlay): void;
+  /** Returns what all features add to the rows of the system with this ID. */
+  findOverlay(system: string): Overlay | undefined;
 }

@@ -79,6 +79,11 @@ export interface TabKind<S> {
   add?(values: NewValues, connection: Address, snapshot: S): Promise<boolean>;
   /** Runs one of `allActions` or `selection` on these rows. @param open the row whose details are shown */
   actOnAll?(action: string, rows: readonly string[], snapshot: S, open?: string): Promise<void>;
+  /**
+   * Wraps an edit of the items of these rows, for a page that would not notice it by itself.
+   * @param run runs the edit, and resolves with true if data was changed
+   */
+  wrapItemEdit?(run: () => Promise<boolean>, rows: readonly string[], snapshot: S, connection: Address): Promise<void>;
 }
 
 /** A panel that searches gets its rows from a subscription that takes queries. */
@@ -112,7 +117,20 @@ export interface RowView {
 }
 
 /** The content of the message "rows", with all rows. */
-export type Table = Content & { readonly rows: readonly Row[] };
+export type Table = Content & { readonly rows: readonly PageRow[] };
+
+export interface PageRow extends Row {
+  /** What the row shows, if the tree has a row for it too. The frame then adds the actions of that row. */
+  readonly item?: PageItem;
+}
+
+export interface PageItem {
+  readonly address: Address;
+  /** See `System.traitsAt`. */
+  readonly type?: string;
+  /** The tree's actions that would only open this page, or that the page has under another ID. */
+  readonly omits?: readonly string[];
+}
 
 export const NO_ROWS = { rows: [], facets: [], summary: "", missing: [] } as const satisfies Table;
 

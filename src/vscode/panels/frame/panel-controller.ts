@@ -11,6 +11,7 @@ import { buildQuery, EVERYTHING } from "../../../webview/panel/search/choices";
 import { type Action, type ProfileChip, SWITCH_PROFILE } from "../../../webview/shared/heading";
 import { OFFER_MAPPING, OPEN_LINK, readMappingRow, writeFailureLink, writeMappingLink } from "./failure-link";
 import { FieldColumns } from "./field-columns";
+import { type ItemHost, ItemMenus } from "./item-menus";
 import type { KeptFields } from "./kept-fields";
 import type { Details, InitialChoices, PanelKind, PanelSubscription, RowView, Table } from "./kind";
 import { intervals, panelWords, RowDiff, readMessage } from "./messages";
@@ -30,6 +31,7 @@ interface PanelHost {
   switchProfile?(choices: Choices): Promise<void>;
   readonly intervalMs: number;
   readonly keptFields?: KeptFields;
+  readonly items?: ItemHost;
   /** Gives the page the focus if its tab is still the active one. VS Code does not do that after a dialog. */
   refocus?(): void;
   post(message: ToPanel): void;
@@ -45,6 +47,13 @@ interface PanelHost {
   deliver(delivery: Delivery, to: "copy" | "export", others: readonly Action[]): Promise<string | undefined>;
   /** Copies the text of a cell, or finds it everywhere. */
   useCell?(action: "copy" | "find", value: string): Promise<void>;
+}
+
+interface WrittenTable<S> {
+  readonly snapshot: S;
+  readonly table: Promise<Table>;
+  /** The table as it is sent, with menus in place of its items. */
+  readonly withMenus: Promise<Table>;
 }
 
 /**
@@ -67,9 +76,10 @@ export class PanelController<S> {
   /** the one that the webview has */
   private frame: Frame | undefined;
   /** the table that the webview shows */
-  private shown: { readonly snapshot: S; readonly table: Promise<Table> } | undefined;
+  private shown: WrittenTable<S> | undefined;
   private readonly diff = new RowDiff();
   private readonly fieldColumns = new FieldColumns();
+  private readonly menus: ItemMenus;
   private details: ToPanel | undefined;
   /** The number of the latest table update. An older one that finishes later is not sent. */
   private update = 0;
@@ -83,6 +93,7 @@ export class PanelController<S> {
     const initial = { filter: "", facets: {}, intervalMs: host.intervalMs, paused: false, utc: false };
     const fields = host.keptFields?.read();
     this.choices = { ...initial, ...kept, ...(fields && { fields }), panel: formatAddress(connection) };
+    this.menus = new ItemMenus(host.items);
     this.stopListening = page.onDidChange?.(() => this.rewriteTable());
   }
 
@@ -179,6 +190,9 @@ export class PanelController<S> {
         break;
       case "actionOnAll":
         this.actOnAll(message.action, message.rows);
+        break;
+      case "itemAction":
+        this.host.attempt(() => this.actOnItems(message.action, message.rows));
         break;
       case "copy":
       case "export":
@@ -317,6 +331,20 @@ export class PanelController<S> {
     });
   }
 
+  private async actOnItems(action: string, ids: readonly string[]): Promise<void> {
+    const { kind, shown } = this;
+    const bound = this.menus.bind(action, ids, (await shown?.table)?.rows ?? []);
+    const run = async () => {
+      const hasEdited = await bound.run();
+      if (hasEdited) this.host.refocus?.();
+      return hasEdited;
+    };
+    if (bound.isEdit && kind.wrapItemEdit) await kind.wrapItemEdit(run, ids, this.requireSnapshot(), this.connection);
+    else await run();
+    // Watch and Allow Editing change the menus, but not the snapshot.
+    this.rewriteTable();
+  }
+
   private async deliver(to: "copy" | "export", rows: readonly string[], isWhole: boolean): Promise<void> {
     const table = await this.freezeTable();
     const others = to === "export" ? (table.frame.exports ?? []) : [];
@@ -435,15 +463,16 @@ export class PanelController<S> {
     if (!this.ready || snapshot === undefined) return;
     const { kind } = this;
     const view = this.view();
-    const shown = this.shown?.snapshot === snapshot ? this.shown : { snapshot, table: kind.table(snapshot, view) };
+    const shown =
+      this.shown?.snapshot === snapshot ? this.shown : this.writeTable(snapshot, kind.table(snapshot, view));
     this.shown = shown;
     const detailed = new Set(this.detailedRows());
     const update = ++this.update;
     this.host.attempt(async () => {
-      const { rows, ...rest } = await shown.table;
+      const { rows, ...rest } = await shown.withMenus;
       if (update !== this.update || !this.ready) return;
-      const detailedRows = rows.map(
-        (row) => (detailed.has(row.id) && kind.visibleRow?.(snapshot, row.id, view)) || row,
+      const detailedRows = rows.map((row) =>
+        detailed.has(row.id) ? { ...row, ...kind.visibleRow?.(snapshot, row.id, view) } : row,
       );
       this.host.post({
         type: "rows",
@@ -454,6 +483,14 @@ export class PanelController<S> {
       });
       this.sendDetails();
     });
+  }
+
+  private writeTable(snapshot: S, table: Promise<Table>): WrittenTable<S> {
+    return {
+      snapshot,
+      table,
+      withMenus: table.then(async (own) => ({ ...own, ...(await this.menus.attach(own.rows)) })),
+    };
   }
 
   /** Sends the details of the open row if they have changed. */

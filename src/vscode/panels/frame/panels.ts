@@ -15,6 +15,7 @@ import { SECTION } from "../../settings";
 import { openDocument, toUri } from "../../uris";
 import { WEBVIEW_OPTIONS } from "../../webview-html";
 import type { FeatureContext } from "./context";
+import { createItemHost, type ItemContext } from "./item-host";
 import { KeptFields } from "./kept-fields";
 import type { InitialChoices } from "./kind";
 import { keptChoices, wasPreview } from "./messages";
@@ -27,7 +28,7 @@ import type { AnyKind, TabbedKind } from "./tabs/select-tab";
 import { withGrid } from "./tabs/with-grid";
 import { deliverTable } from "./values/deliver-table";
 
-type PanelsContext = Pick<FeatureContext, "extension" | "services" | "report">;
+type PanelsContext = ItemContext & Pick<FeatureContext, "report">;
 
 interface OpenPanel<S> {
   readonly tab: PanelTab;
@@ -248,6 +249,7 @@ export class Panels<S> implements Disposable {
         switchProfile: (choices) => this.switchProfile(connection, choices),
         intervalMs: this.intervalMs(),
         keptFields: new KeptFields(extension.workspaceState, `${this.kind.id} ${formatAddress(connection)}`),
+        items: createItemHost(this.context),
         post: port.post,
         refocus: port.refocus,
         allowRetry: () => services.observer.allowRetry(),

@@ -10,7 +10,7 @@ import type { Section, Sentence } from "../../../webview/panel/protocol/sections
 import type { Cell, Column, Facet, Row } from "../../../webview/panel/protocol/table";
 import type { Action, Fact, Tone } from "../../../webview/shared/heading";
 import { writeMappingLink } from "./failure-link";
-import type { Table } from "./kind";
+import type { PageRow, Table } from "./kind";
 
 /** Shown for what does not exist or does not apply. */
 export const NONE = verbatim("–");
@@ -243,8 +243,8 @@ export const formatLowerBound = (number: bigint | number, isExact: boolean): Tex
   isExact ? count(number) : text("≥ {0}", count(number));
 
 /** One row for each item, written in slices so that thousands of them do not block the event loop. */
-export async function writeRows<T>(items: readonly T[], buildRow: (item: T) => Row): Promise<Row[]> {
-  const rows: Row[] = [];
+export async function writeRows<T>(items: readonly T[], buildRow: (item: T) => PageRow): Promise<PageRow[]> {
+  const rows: PageRow[] = [];
   const slice = new TimeSlice();
   const { signal } = new AbortController();
   for (const item of items) {

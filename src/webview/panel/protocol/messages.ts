@@ -10,6 +10,7 @@ import type {
   Column,
   Facet,
   Fields,
+  ItemAction,
   NewRow,
   NewValues,
   Row,
@@ -48,6 +49,8 @@ interface ContentFacts {
   /** One sentence about all rows, which screen readers announce: "214 groups, 6 in trouble". */
   readonly summary: string;
   readonly fields?: Fields;
+  /** The menus that `Row.menu` refers to. */
+  readonly menus?: Readonly<Record<string, readonly ItemAction[]>>;
   /** Which rows the table has, at the end of the toolbar: "Newest 200", with the link "Load More". */
   readonly extent?: Sentence;
   /** True: there are more rows than the table has, so a sort or filter by the webview says what it covers. */
@@ -242,5 +245,7 @@ export type FromPanel =
   | { readonly type: "cell"; readonly action: CellAction; readonly row: string; readonly column: string }
   /** one of `Frame.allActions` or `Frame.selection` */
   | { readonly type: "actionOnAll"; readonly action: string; readonly rows: readonly string[] }
+  /** Runs one of `Content.menus` on the items of these rows. */
+  | { readonly type: "itemAction"; readonly action: string; readonly rows: readonly string[] }
   /** `rows`: their IDs, in the table's order. `isWhole`: they are all that it lists, and not a selection. */
   | { readonly type: "copy" | "export"; readonly rows: readonly string[]; readonly isWhole?: boolean };

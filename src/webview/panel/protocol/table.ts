@@ -143,6 +143,22 @@ export interface Row {
   readonly actions?: readonly string[];
   /** the id of an action that a click or Enter runs, instead of opening the details */
   readonly link?: string;
+  /** The key in `Content.menus` of the actions that the row shares with the tree. */
+  readonly menu?: string;
+}
+
+/** An action that an item has wherever it is shown. It sends "itemAction". */
+export interface ItemAction extends Pick<Action, "id" | "label" | "icon"> {
+  /** The ID of its command, such as `redis.delete`. Its own ID is the last part of that. */
+  readonly command: string;
+  /** True if it is one of the edits of its system. */
+  readonly isEdit?: boolean;
+  /** True if a menu lists it in its submenu. */
+  readonly isRare?: boolean;
+  /** True if it takes several rows at once. */
+  readonly many?: boolean;
+  /** The key that starts it: Delete or F2. */
+  readonly key?: "delete" | "rename";
 }
 
 /** Begins the ID of a facet that “Filter by This Value” has made. The rest is a column, whose texts are its values. */

@@ -14,7 +14,7 @@ import { say } from "../../../support/session";
 
 const top = root("p", "redis");
 const choices = { filter: "", facets: {}, intervalMs: 0, paused: false, utc: false };
-const panelOf = (snapshot: UsageSnapshot) => usageTable(snapshot, { reader: english(), connection: top, choices }, []);
+const panelOf = (snapshot: UsageSnapshot) => usageTable(snapshot, { reader: english(), connection: top, choices });
 
 function snapshotOf(sizes: readonly (number | undefined)[], ...gaps: Gap[]): UsageSnapshot {
   const table = new UsageTable(":");
@@ -64,7 +64,7 @@ describe("the Keys panel's times to live", () => {
   /** The rows after the host and the webview have both filtered and sorted them. */
   async function shownRows(wanted: Partial<Choices> = {}): Promise<readonly Row[]> {
     const all: Choices = { ...choices, ...wanted };
-    const { rows } = await usageTable(snapshot, { reader: english(), connection: top, choices: all }, []);
+    const { rows } = await usageTable(snapshot, { reader: english(), connection: top, choices: all });
     return sortRows(filterRows(rows, all), all.sort ?? usageFrame(english(), []).sort, "en");
   }
   const names = async (wanted?: Partial<Choices>) => (await shownRows(wanted)).map(({ cells }) => cellText(cells.name));

@@ -3,6 +3,7 @@ import { formatAddress } from "../../../../core/address";
 import { chosenBy } from "../../../../core/collections/group-by";
 import {
   getTable,
+  LIST_TAB,
   type TabColumn,
   type TabContent,
   type TabDocument,
@@ -90,7 +91,11 @@ async function tabTable(write: TableWriter, parts: SystemTabParts): Promise<Tabl
   if ("documents" in content)
     return { ...NO_ROWS, takenAt, sections: content.documents.flatMap((one) => showDocument(write, one)) };
   const edits = parts.listRowEdits?.(write) ?? [];
-  const rows = await writeRows(content.rows, (row) => buildRow(write, row, content.columns, edits));
+  const rows = await writeRows(content.rows, (row) => ({
+    ...buildRow(write, row, content.columns, edits),
+    // The rows of other tabs are parts of their address, such as the settings of a topic.
+    ...((parts.id === LIST_TAB || row.partition !== undefined) && { item: { address: row.address } }),
+  }));
   const summary = rows.length ? write.say(plural(rows.length, "1 row", "{0} rows")) : "";
   return { rows, facets: [], takenAt, summary, missing: write.missing(content.missing) };
 }

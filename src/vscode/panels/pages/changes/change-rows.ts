@@ -16,7 +16,7 @@ import { describeJobCounts, formatQueueName, type QueueActivity } from "../../..
 import type { Hint } from "../../../../observer/changes/hints";
 import type { Sentence } from "../../../../webview/panel/protocol/sections";
 import type { Facet, Row } from "../../../../webview/panel/protocol/table";
-import type { FrameParts } from "../../frame/kind";
+import type { FrameParts, PageRow } from "../../frame/kind";
 import type { TableWriter } from "../../frame/table-writer";
 import {
   dropSharedStart,
@@ -192,7 +192,7 @@ function buildChangeRow(
   name: string,
   hints: readonly Hint[],
   { grouped, comparedAt, write }: RowContext,
-): Omit<Row, "id"> {
+): Omit<PageRow, "id"> {
   const findings = grouped.flagged.get(change) ?? [];
   const tone = change.isExpired ? "muted" : undefined;
   const ttl = formatExpiry(change.after, comparedAt, true);
@@ -213,6 +213,7 @@ function buildChangeRow(
     },
     ...(severity && { tone: severity }),
     actions: listActions(change),
+    ...(change.after && { item: { address: change.address, type: change.after.type, omits: ["findInWorkspace"] } }),
   };
 }
 

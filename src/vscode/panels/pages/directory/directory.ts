@@ -9,7 +9,6 @@ import type { FeatureContext } from "../../frame/context";
 import { addPanel } from "../../frame/feature";
 import { NO_ROWS } from "../../frame/kind";
 import type { Panels } from "../../frame/panels";
-import { findEdit } from "../../frame/place-offer";
 import type { PageTab, TabbedKind } from "../../frame/tabs/select-tab";
 import { createColumnsTab } from "./columns-tab";
 import { createFilesTab } from "./files-tab";
@@ -60,10 +59,6 @@ function createPage(
     const { path } = child(from);
     const start = path.slice(depth).reduce<DiskSnapshot | undefined>((below) => below?.parent, snapshot);
     goTo(from, { ...from, path: path.slice(0, depth) }, { ...start, wantsSizes: snapshot?.wantsSizes });
-  };
-  const remove = async (entry: Address): Promise<void> => {
-    const edit = findEdit(services.observer, entry, "delete");
-    if (edit) await editor.run(edit, [entry]);
   };
   return {
     id: feature.id,
@@ -127,7 +122,6 @@ function createPage(
       else if (action === "open") await openDocument(toUri(address));
       else if (action === "reveal") await reveal(address);
       else if (action === "copyPath") await copyPath(address);
-      else if (action === "delete") await remove(address);
     },
   };
 }

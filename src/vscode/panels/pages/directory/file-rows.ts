@@ -1,3 +1,4 @@
+import { type Address, child } from "../../../../core/address";
 import { shown } from "../../../../core/bytes";
 import type { EntryStatus } from "../../../../core/contract/disk-usage";
 import { isJobStaging } from "../../../../core/frameworks/hadoop-output";
@@ -6,7 +7,7 @@ import { type DiskRow, findAverage, isMeasured } from "../../../../features/disk
 import { judgeQuota, type QuotaVerdict } from "../../../../features/disk-usage/quota";
 import type { Cell, Row } from "../../../../webview/panel/protocol/table";
 import type { Action } from "../../../../webview/shared/heading";
-import type { CellValue } from "../../frame/kind";
+import type { CellValue, PageItem, PageRow } from "../../frame/kind";
 import { NONE, type TableWriter } from "../../frame/table-writer";
 import { toIsoTime } from "../../frame/values/cell-value";
 import type { DirectorySnapshot } from "./reading";
@@ -30,15 +31,20 @@ export const writeRowActions = (write: TableWriter): readonly Action[] => [
   { id: "open", label: write.say(text("Open")), icon: "go-to-file", isDefault: true },
   { id: "reveal", label: write.say(text("Show in Tree")), icon: "list-tree" },
   { id: "copyPath", label: write.say(text("Copy Path")), icon: "copy" },
-  { id: "delete", label: write.say(text("Delete…")), icon: "trash", isDelete: true },
 ];
 
 export const listRowActions = ({ isDirectory }: EntryStatus): readonly string[] => [
   isDirectory ? "enter" : "open",
   "reveal",
   "copyPath",
-  "delete",
 ];
+
+/** The name of an open file may be a path below the directory. */
+export const toItem = (directory: Address, { name, isDirectory }: EntryStatus): PageItem => ({
+  address: child(directory, ...name.split("/")),
+  type: isDirectory ? "directory" : "file",
+  omits: ["showDiskUsage"],
+});
 
 export const rowFigure = (row: DiskRow, figure: Text): Text =>
   !isMeasured(row) ? NONE : row.isPartial ? text("≥ {0}", figure) : figure;
@@ -86,7 +92,7 @@ export function readStatusCell(entry: EntryStatus | undefined, column: string): 
   return column === "modified" && entry?.modified !== undefined ? { value: toIsoTime(entry.modified) } : undefined;
 }
 
-export function writeFileRow(row: DiskRow, snapshot: DirectorySnapshot, write: TableWriter, share: Cell = ""): Row {
+export function writeFileRow(row: DiskRow, snapshot: DirectorySnapshot, write: TableWriter, share: Cell = ""): PageRow {
   const { name, isDirectory, totals } = row;
   const figure = (value: bigint, format: (value: bigint) => Text) =>
     write.figure(rowFigure(row, format(value)), isMeasured(row) ? `${value}` : undefined);
@@ -112,5 +118,6 @@ export function writeFileRow(row: DiskRow, snapshot: DirectorySnapshot, write: T
     },
     search: isDirectory ? `${name}/` : name,
     actions: listRowActions(row),
+    item: toItem(snapshot.measurement.directory, row),
   };
 }

@@ -6,7 +6,7 @@ import { NO_ROWS } from "../../frame/kind";
 import { TableWriter } from "../../frame/table-writer";
 import type { PageTab } from "../../frame/tabs/select-tab";
 import { exportTime, toExportedRows } from "./file-details";
-import { LABELS, listRowActions, readStatusCell, writeRowActions, writeStatusCells } from "./file-rows";
+import { LABELS, listRowActions, readStatusCell, toItem, writeRowActions, writeStatusCells } from "./file-rows";
 import { type DirectorySnapshot, TABS } from "./reading";
 
 export const LIST_OPEN_FILES = { id: "listOpenFiles", label: text("List Open Files") };
@@ -50,11 +50,16 @@ export function createOpenFilesTab(snapshot?: DirectorySnapshot): PageTab<Direct
         noRows: failure ? paragraph(failure, (part) => write.say(part)) : write.say(empty),
       };
     },
-    async table(_snapshot, { reader }) {
+    async table(_snapshot, { reader, connection }) {
       const write = new TableWriter(reader);
       const rows = files.map((file) => {
         const bytes = write.figure(text("≥ {0}", size(file.totals.bytes)), `${file.totals.bytes}`);
-        return { id: file.name, cells: { ...writeStatusCells(file, write), bytes }, actions: listRowActions(file) };
+        return {
+          id: file.name,
+          cells: { ...writeStatusCells(file, write), bytes },
+          actions: listRowActions(file),
+          item: toItem(connection, file),
+        };
       });
       return {
         ...NO_ROWS,

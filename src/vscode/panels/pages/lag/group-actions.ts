@@ -8,6 +8,7 @@ import type { GroupLag, LagSnapshot } from "../../../../features/lag/snapshot";
 import type { LagService } from "../../../../observer/monitors/lag-service";
 import { openDocument, toUri } from "../../../uris";
 import type { FeatureContext } from "../../frame/context";
+import { editGroup } from "../monitors/group-item";
 import { CONNECTOR_ACTIONS } from "./group-fixes";
 import { parsePosition } from "./lag-events";
 import { PARTITION_ACTIONS, parsePartitionRowId } from "./partition-table";
@@ -48,11 +49,7 @@ export async function actOnPartition(panel: PanelState, action: string, row: str
   const partition = target && (await service.partitionAddress(connection, target, signal));
   // Without a partition, the edit asks for one.
   const targets = [await service.groupAddress(connection, group, signal), ...(partition ? [partition] : [])];
-  const run = () => context.editor.run(edit, targets);
-  const verdict = findGroup(panel, group)?.verdict;
-  const isStopped = verdict?.state === "STOPPED" || verdict?.rejoins !== undefined;
-  await (isStopped ? service.monitor(connection).whileEditing(group, run) : run());
-  service.refresh(connection);
+  await editGroup(service, connection, findGroup(panel, group), () => context.editor.run(edit, targets));
 }
 
 /** Opens the record of an event, or the next one if its offset holds a transaction marker or was compacted away. */

@@ -28,8 +28,9 @@ import { addPanel, addPolling, addTreeRows, addWatches, type TroublePanel } from
 import type { TreeRows } from "../../frame/feature-overlay";
 import type { PanelKind } from "../../frame/kind";
 import { findEdit } from "../../frame/place-offer";
-import { isTrouble, NONE, TableWriter } from "../../frame/table-writer";
+import { isTrouble, NONE, TableWriter, writeRows } from "../../frame/table-writer";
 import type { Watches } from "../../frame/watches";
+import { editGroup, findGroupItem } from "../monitors/group-item";
 import {
   cellWords,
   groupLag,
@@ -147,6 +148,9 @@ const treeRows = (service: LagService): TreeRows<GroupLag> => ({
   badge: (inTrouble) => plural(inTrouble, "1 lag alert", "{0} lag alerts"),
 });
 
+/** The actions of the tree that this page has for all kinds of rows, under its own IDs. */
+const OWN_ACTIONS = [feature.show, feature.watches.watch, feature.watches.unwatch, "findInWorkspace", "search"];
+
 /** The pages that a row leads to. */
 interface LinkedPages {
   search(group: Address): void;
@@ -218,7 +222,11 @@ function lagPanel(
     async table(snapshot, { reader, connection }) {
       const isOffered = snapshot.past && pastRequests.get(connection)?.isOffered(snapshot.past);
       const table = await groupTable(snapshot, reader, actions(connection), service.offer(connection)?.kinds);
-      return { ...table, extent: describePast(snapshot, new TableWriter(reader), isOffered) };
+      const rows = await writeRows(table.rows, (row) => ({
+        ...row,
+        item: findGroupItem(service, connection, groupsById(snapshot).get(row.id), OWN_ACTIONS),
+      }));
+      return { ...table, rows, extent: describePast(snapshot, new TableWriter(reader), isOffered) };
     },
     visibleRow: (snapshot, id, { reader, connection, choices }) => {
       const group = groupsById(snapshot).get(id);
@@ -257,6 +265,8 @@ function lagPanel(
         await setPosition(connection, group).finally(() => service.refresh(connection));
       else await actOnPartition({ service, context, connection, snapshot }, action, group);
     },
+    wrapItemEdit: (run, [id = ""], snapshot, connection) =>
+      editGroup(service, connection, groupsById(snapshot).get(id), run),
     onDidChange: (listener) => {
       const stops = [watches.onDidChange(listener), extraListeners.add(listener)];
       return () => {

@@ -1,4 +1,5 @@
 // The tab with the locks of the latest sample, and their actions.
+
 import type { Address } from "../../../../core/address";
 import { shown } from "../../../../core/bytes";
 import { getOrCreate } from "../../../../core/collections/group-by";
@@ -15,7 +16,8 @@ import type { LockEvents } from "../../../../observer/monitors/lock-events";
 import { type LockService, locksById } from "../../../../observer/monitors/lock-service";
 import { allowEditing } from "../../../edits/allow-editing";
 import type { FeatureContext } from "../../frame/context";
-import { NO_ROWS } from "../../frame/kind";
+import { NO_ROWS, type PageItem } from "../../frame/kind";
+import { writeRows } from "../../frame/table-writer";
 import type { PageTab } from "../../frame/tabs/select-tab";
 import { WITHOUT_ROWS } from "../../frame/tabs/system-tab";
 import type { Watches } from "../../frame/watches";
@@ -63,7 +65,17 @@ export function createNowTab(
     count: now?.locks.length,
     problem: now && findProblem(now),
     frame: (reader) => lockFrame(reader, now, parts.recorder.canRecord(connection) ? offer : undefined),
-    table: async (_page, { reader }) => (now ? lockTable(now, reader, findings) : { ...NO_ROWS, isLoading: true }),
+    async table(_page, { reader }) {
+      if (!now) return { ...NO_ROWS, isLoading: true };
+      const table = await lockTable(now, reader, findings);
+      return {
+        ...table,
+        rows: await writeRows(table.rows, (row) => ({
+          ...row,
+          item: findItem(parts.service, connection, findLock(row.id)),
+        })),
+      };
+    },
     visibleRow(_page, id, { reader }) {
       const lock = findLock(id);
       return lock && lockRow(lock, { database: now?.database, findings }, reader, buildExtras(parts, connection, lock));
@@ -96,6 +108,22 @@ export function createNowTab(
       await act(parts, action, lock, connection);
     },
   };
+}
+
+/** The actions of the tree that this tab has under its own IDs. */
+const OWN_ACTIONS = [
+  feature.showRow,
+  feature.watches.watch,
+  feature.watches.unwatch,
+  ...Object.keys(feature.edits),
+  "findInWorkspace",
+];
+
+/** The key of a held lock. A lock on other masters, or on several, is not the key that the tree shows under its name. */
+function findItem(service: LockService, connection: Address, lock: LockStatus | undefined): PageItem | undefined {
+  if (!lock?.holders.length || lock.quorum) return undefined;
+  const address = service.source(connection)?.address(lock.name, lock.database);
+  return address && service.lockAt(address)?.id === lock.id ? { address, omits: OWN_ACTIONS } : undefined;
 }
 
 const isOffered = (action: string, { actions, needsEditAccess }: LockExtras): boolean =>

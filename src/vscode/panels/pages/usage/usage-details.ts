@@ -1,5 +1,4 @@
 import { shown } from "../../../../core/bytes";
-import type { Edit } from "../../../../core/contract/edit";
 import { gap } from "../../../../core/coverage";
 import { count, duration, size, text, verbatim } from "../../../../core/text";
 import { MEASURES } from "../../../../features/usage/usage-table";
@@ -7,14 +6,9 @@ import type { UsageSnapshot } from "../../../../features/usage/usage-task";
 import type { ExportedRows } from "../../../../observer/exports/exported-rows";
 import type { Details, RowView } from "../../frame/kind";
 import { NONE, TableWriter } from "../../frame/table-writer";
-import { keyActions, keyAt, MAX_ROWS, sizeText, sumActions, sumAt } from "./usage-rows";
+import { KEY_ACTIONS, keyAt, MAX_ROWS, sizeText, sumActions, sumAt } from "./usage-rows";
 
-export function usageDetails(
-  { table }: UsageSnapshot,
-  id: string,
-  { reader }: RowView,
-  edits: readonly Edit[],
-): Details | undefined {
+export function usageDetails({ table }: UsageSnapshot, id: string, { reader }: RowView): Details | undefined {
   const write = new TableWriter(reader);
   const known = sumAt(table, id);
   if (known) {
@@ -37,7 +31,7 @@ export function usageDetails(
     [text("Expires In"), ttl === undefined ? undefined : ttl < 0 ? text("never") : duration(ttl)],
     [text("Idle For"), idle === undefined ? undefined : duration(idle)],
   ]);
-  return { title: shown(table.nameAt(index)), sections: [facts], actions: keyActions(edits) };
+  return { title: shown(table.nameAt(index)), sections: [facts], actions: KEY_ACTIONS };
 }
 
 const UNFINISHED = gap(text("The analysis has not finished."));

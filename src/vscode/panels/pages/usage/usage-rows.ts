@@ -1,4 +1,4 @@
-import { segment } from "../../../../core/address";
+import { child, segment } from "../../../../core/address";
 import { shown } from "../../../../core/bytes";
 import type { Edit } from "../../../../core/contract/edit";
 import { gap, isComplete, warningLines } from "../../../../core/coverage";
@@ -30,7 +30,7 @@ import type { UsageSnapshot } from "../../../../features/usage/usage-task";
 import type { Choices } from "../../../../webview/panel/protocol/messages";
 import type { Sentence } from "../../../../webview/panel/protocol/sections";
 import type { Facet, Row } from "../../../../webview/panel/protocol/table";
-import type { FrameParts, InitialChoices, Matches, RowView, Table } from "../../frame/kind";
+import type { FrameParts, InitialChoices, Matches, PageRow, RowView, Table } from "../../frame/kind";
 import { NONE, TableWriter } from "../../frame/table-writer";
 import { toMatchedRow } from "../../frame/values/cell-value";
 
@@ -58,14 +58,7 @@ const LENGTH = text(
 const SUM_ID = /^(pattern|type|expiry) (.*)$/s;
 
 export const FIND_LASTING = "findLasting";
-const KEY_ACTIONS = ["open", "reveal", "copyName"];
-/** begins the id of an action that is an edit */
-export const EDIT = "edit:";
-/** what can be done with a key. @param edits those that the profile allows */
-export const keyActions = (edits: readonly Edit[]): readonly string[] => [
-  ...KEY_ACTIONS,
-  ...edits.map(({ id }) => EDIT + id),
-];
+export const KEY_ACTIONS = ["open", "reveal"];
 
 /** Up to 0.5.0, the tab was stored as `view`. */
 const findTab = ({ tab, view }: Partial<Choices> = {}): string => SUMS.find((id) => id === (tab ?? view)) ?? "keys";
@@ -77,10 +70,9 @@ export function usageFrame(
   choices?: Choices,
 ): FrameParts {
   const write = new TableWriter(reader);
-  const toAction = ({ id, title }: Edit) => ({ id: EDIT + id, label: write.say(title) });
   const selected = findTab(choices);
   const selection = edits.flatMap(({ id, onMatches }) =>
-    onMatches ? { id: EDIT + id, label: write.say(onMatches.several), labelForOne: write.say(onMatches.one) } : [],
+    onMatches ? { id, label: write.say(onMatches.several), labelForOne: write.say(onMatches.one) } : [],
   );
   return {
     filtering: "select",
@@ -111,10 +103,8 @@ export function usageFrame(
     actions: [
       { id: "open", label: write.say(text("Open")), icon: "go-to-file", isDefault: true },
       { id: "reveal", label: write.say(text("Show in Tree")), icon: "list-tree" },
-      { id: "copyName", label: write.say(text("Copy Name")), icon: "copy" },
       { id: "keysOf", label: write.say(text("Show Keys")), icon: "search", hasLabel: true, isDefault: true },
       { id: FIND_LASTING, label: write.say(text("Find Keys That Never Expire")), icon: "search" },
-      ...edits.map(toAction),
     ],
     ...(selected === "keys" && { selection }),
     noRows: write.say(text("No keys were found.")),
@@ -131,11 +121,11 @@ function listFacts({ table: { total }, coverage, origin }: UsageSnapshot): reado
   ];
 }
 
-export async function usageTable(snapshot: UsageSnapshot, view: RowView, edits: readonly Edit[]): Promise<Table> {
+export async function usageTable(snapshot: UsageSnapshot, view: RowView): Promise<Table> {
   const write = new TableWriter(view.reader);
   const { table, takenAt, coverage } = snapshot;
   const { size: kept, left } = table;
-  const { rows, note } = await buildRows(table, view, write, keyActions(edits));
+  const { rows, note } = await buildRows(snapshot, view, write);
   return {
     rows,
     facets: findTab(view.choices) === "keys" ? keyFacets(table, write) : [],
@@ -168,11 +158,10 @@ function keyFacets({ types, expiry }: UsageTable, write: TableWriter): readonly 
 }
 
 async function buildRows(
-  table: UsageTable,
+  { table, top }: UsageSnapshot,
   { choices }: RowView,
   write: TableWriter,
-  actions: readonly string[],
-): Promise<{ rows: Row[]; note?: Text }> {
+): Promise<{ rows: PageRow[]; note?: Text }> {
   const sums = (of: string, all: Iterable<readonly [string, Text, UsageSum]>) => ({
     rows: [...all].map(([id, name, sum]) => ({
       ...sumRow(`${of} ${id}`, name, sum, write, sumActions(table, `${of} ${id}`)),
@@ -203,7 +192,11 @@ async function buildRows(
         { ...toSelection(choices, write), limit: MAX_ROWS },
         new AbortController().signal,
       );
-      const rows = indexes.map((index) => ({ ...keyRow(table, index, write), actions }));
+      const rows = indexes.map((index) => ({
+        ...keyRow(table, index, write),
+        actions: KEY_ACTIONS,
+        item: { address: child(top, table.nameAt(index)), type: table.typeAt(index) },
+      }));
       const note = matching > rows.length ? text("Showing {0} of {1}", count(rows.length), count(matching)) : undefined;
       return note ? { rows, note } : { rows };
     }

@@ -9,8 +9,6 @@ import { type UsageSnapshot, UsageTask } from "../../../../features/usage/usage-
 import { findSystem } from "../../../../systems/index";
 import type { SearchChoices } from "../../../../webview/panel/protocol/search";
 import { EVERYTHING } from "../../../../webview/panel/search/choices";
-import { localize } from "../../../localize";
-import { copy } from "../../../notifications";
 import { openDocument, toUri } from "../../../uris";
 import type { FeatureContext } from "../../frame/context";
 import { addPanel } from "../../frame/feature";
@@ -19,7 +17,7 @@ import type { Panels } from "../../frame/panels";
 import { editMatches } from "../search/actions/edit-matches";
 import { describeFacets, searchLastingKeys } from "./lasting-keys";
 import { exportedUsage, usageDetails } from "./usage-details";
-import { EDIT, FIND_LASTING, keyAt, keysOfSum, listUsageMatches, usageFrame, usageTable } from "./usage-rows";
+import { FIND_LASTING, keyAt, keysOfSum, listUsageMatches, usageFrame, usageTable } from "./usage-rows";
 
 /** The time between two updates of the panel during a scan. */
 const UPDATE_INTERVAL_MS = 1_000;
@@ -51,7 +49,6 @@ function usagePanel(
     const kind = offers?.usage?.keyKind;
     return profile?.access === "edit" && kind ? edits.filter(({ on }) => on.includes(kind)) : [];
   };
-  const findEdit = (action: string, address: Address) => editsAt(address).find(({ id }) => EDIT + id === action);
   return {
     id: feature.id,
     title: inSense("list", text("Keys")),
@@ -64,8 +61,8 @@ function usagePanel(
       const createTask = () => new UsageTask((...request) => observer.measureKeys(...request), address);
       return new PausableScan({ createTask, listener, updateIntervalMs: UPDATE_INTERVAL_MS });
     },
-    table: (snapshot, view) => usageTable(snapshot, view, editsAt(view.connection)),
-    details: (snapshot, id, view) => usageDetails(snapshot, id, view, editsAt(view.connection)),
+    table: usageTable,
+    details: usageDetails,
     exported: exportedUsage,
     listMatches: listUsageMatches,
     async act(action, id, address, snapshot) {
@@ -78,15 +75,16 @@ function usagePanel(
       }
       const key = keyAddress(snapshot, id);
       if (!key) return;
-      const edit = findEdit(action, key);
-      if (edit) await editor.run(edit, [key]);
-      else if (action === "open") await openDocument(toUri(key));
+      if (action === "open") await openDocument(toUri(key));
       else if (action === "reveal") await reveal(key);
-      else if (action === "copyName") await copy(key.path.at(-1) ?? "", localize(text("Name copied")));
+    },
+    async wrapItemEdit(run) {
+      const page = getPanels().active;
+      if (await run()) page?.refresh();
     },
     async actOnAll(action, ids, snapshot) {
       const keys = ids.flatMap((id) => keyAddress(snapshot, id) ?? []);
-      const edit = findEdit(action, snapshot.top);
+      const edit = editsAt(snapshot.top).find(({ id }) => id === action);
       if (!edit?.onMatches || !keys.length) return;
       // The analysis may be old, so a key whose type or expiry no longer passes the filter is left alone.
       const page = getPanels().active;

@@ -5,7 +5,6 @@ import type { SearchHit } from "../../../../../core/contract/search";
 import { text } from "../../../../../core/text";
 import { parseExpression } from "../../../../../features/search/expression";
 import { hitId } from "../../../../../features/search/kept-hits";
-import { copyValueAt } from "../../../../command-kit/copy-value";
 import { localize } from "../../../../localize";
 import { copy } from "../../../../notifications";
 import { SECTION, settings } from "../../../../settings";
@@ -25,10 +24,9 @@ type HitAction = (context: FeatureContext, hit: SearchHit, snapshot: PlacesSnaps
 export const HIT_ACTIONS: ReadonlyMap<string, HitAction> = new Map<string, HitAction>([
   ["open", openHit],
   ["copyAddress", (_, { address }) => copy(toUri(address).toString(), localize(text("Address copied")))],
-  ["copyValue", ({ services }, { address }) => copyValueAt(services, address)],
   ["compare", ({ services }, hit, { hits }) => compare(services.observer, hit, hits)],
   ["send", (context, { address }) => sendAgain(context, { places: [address] })],
-  ["resend", (context, hit) => editAndResend(context, hit)],
+  ["editAndResend", (context, hit) => editAndResend(context, hit)],
   [PUBLISH.id, ({ editor }, { channel }) => channel && editor.run(PUBLISH, [channel])],
   ["hide", hide],
 ]);

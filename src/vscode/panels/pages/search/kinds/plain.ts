@@ -59,6 +59,9 @@ export function createPlainKind({ context, formatPath, askScope, followHint }: K
       const hit = findHit(snapshot, id);
       if (hit) await HIT_ACTIONS.get(action)?.(context, hit, snapshot);
     },
+    async wrapItemEdit(run, _rows, { reading, searchAgain }) {
+      if ((await run()) && !reading?.followsEdits) searchAgain?.();
+    },
     actOnAll: (action, listed, snapshot, open) =>
       isTransfer(action)
         ? transferMatches(context, action, snapshot, { listed, open })

@@ -64,6 +64,7 @@ export async function writeTableRows(
     return {
       id: hitId(hit),
       actions,
+      item: table?.isComputed || table?.isReadOnly ? undefined : { address: hit.address },
       cells: Object.keys(cells).length ? cells : { value: formatCell(getParts(hit)?.value ?? null) },
     };
   });

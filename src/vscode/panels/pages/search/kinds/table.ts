@@ -12,7 +12,7 @@ import type { Observer } from "../../../../../observer/observer";
 import { getParts } from "../../../../../observer/search/hit-parts";
 import { fileName } from "../../../../deliver-rows";
 import { saveTable } from "../../../../save-table";
-import { findPlaceOffer, listEditActions } from "../../../frame/place-offer";
+import { findPlaceOffer } from "../../../frame/place-offer";
 import { TableWriter } from "../../../frame/table-writer";
 import type { KindAt } from "../page/search-kind";
 import type { PlacesSnapshot } from "../reading/snapshot";
@@ -25,14 +25,12 @@ import { TableSearch } from "./table-search";
 const EXPORT_ALL = "exportAllAsCsv";
 
 /** One collection or table, whose rows have only fields: no key, time or place. */
-export const tableAt: KindAt = (address, plain, { sessions, context, runEdit }) => {
-  const { language, rowEdits = [] } = findPlaceOffer(sessions, address) ?? {};
+export const tableAt: KindAt = (address, plain, { sessions, context }) => {
+  const { language } = findPlaceOffer(sessions, address) ?? {};
   if (!language) return undefined;
   /** A computed row is stored nowhere, so it cannot be opened or changed. */
   const listActions = ({ places: [place] }: PlacesSnapshot): readonly string[] =>
-    !place || place.table?.isComputed
-      ? []
-      : ["open", ...(place.table?.isReadOnly ? [] : rowEdits).map(({ id }) => id), "compare", "copyAddress"];
+    !place || place.table?.isComputed ? [] : ["open", "compare", ...(place.table?.isReadOnly ? ["copyAddress"] : [])];
 
   return {
     ...plain,
@@ -54,7 +52,6 @@ export const tableAt: KindAt = (address, plain, { sessions, context, runEdit }) 
         search: { ...frame.search, language: { ...language, start: language.start.source } },
         heading: place?.table?.isReadOnly ? { ...frame.heading, primary: undefined } : frame.heading,
         columns: isEmpty ? [] : frame.columns.filter(({ holdsFields }) => holdsFields),
-        actions: [...frame.actions, ...listEditActions(write, sessions, address, rowEdits)],
         exports: [...(snapshot?.selectMatches ? [exportAll] : []), ...(frame.exports ?? [])],
         noRows: noRows ? write.say(noRows) : "",
       };
@@ -91,14 +88,6 @@ export const tableAt: KindAt = (address, plain, { sessions, context, runEdit }) 
       !snapshot.count
         ? { ...exportedFields(chosenBy(ids, snapshot.hits, hitId)), coverage: exportCoverage(snapshot) }
         : plain.exported(snapshot, ids),
-
-    act(action, id, _, snapshot, reader) {
-      const hit = findHit(snapshot, id);
-      const edit = rowEdits.find((one) => one.id === action);
-      return hit && edit
-        ? runEdit(edit.id, hit.address, edit.answers ?? {})
-        : plain.act(action, id, address, snapshot, reader);
-    },
 
     actOnAll: async (action, rows, snapshot, open) =>
       action === EXPORT_ALL

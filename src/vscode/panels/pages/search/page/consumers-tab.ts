@@ -7,17 +7,19 @@ import { coverageOf, missingGap } from "../../../../../core/coverage";
 import { plural, text } from "../../../../../core/text";
 import { inSense } from "../../../../../core/wording/in-sense";
 import { groupRank } from "../../../../../features/lag/judge";
+import type { GroupLag } from "../../../../../features/lag/snapshot";
 import type { TopicReaders } from "../../../../../features/lag/topic-readers";
 import type { ExportedRows } from "../../../../../observer/exports/exported-rows";
 import { lagRecords } from "../../../../../observer/exports/lag-export";
 import { CONSUMERS_TAB, type PagePart } from "../../../../../observer/pages/page-reading";
 import type { Action } from "../../../../../webview/shared/heading";
-import { NO_ROWS, type Table } from "../../../frame/kind";
+import { NO_ROWS, type PageItem, type Table } from "../../../frame/kind";
 import { listEditActions } from "../../../frame/place-offer";
 import { formatLowerBound, isTrouble, TableWriter, writeRows } from "../../../frame/table-writer";
 import type { PageTab, TabFrame } from "../../../frame/tabs/select-tab";
 import { WITHOUT_ROWS } from "../../../frame/tabs/system-tab";
 import { headline } from "../../lag/group-rows";
+import { editGroup, findGroupItem } from "../../monitors/group-item";
 import { groupLag, membersCell, rowTone, rowWords, timeLagCell } from "../../monitors/lag-figures";
 import type { PageHost } from "./page-search";
 
@@ -32,6 +34,8 @@ export function createConsumersTab(
 ): PageTab<unknown> {
   const { sessions, lag } = host;
   const listEdits = (write: TableWriter) => listEditActions(write, sessions, address, edits);
+  const findGroup = (id?: string) => readers?.groups.find(({ sample }) => sample.id === id);
+  const findItem = (group: GroupLag) => findGroupItem(lag, address, group, ["search"]);
   return {
     ...WITHOUT_ROWS,
     id: CONSUMERS_TAB,
@@ -40,11 +44,12 @@ export function createConsumersTab(
     frame: (reader) => consumersFrame(new TableWriter(reader), readers, listEdits(new TableWriter(reader))),
     async table(_snapshot, { reader }) {
       const write = new TableWriter(reader);
-      return readers ? consumersTable(write, readers, listEdits(write)) : { ...NO_ROWS, isLoading: !failure };
+      return readers ? consumersTable(write, readers, listEdits(write), findItem) : { ...NO_ROWS, isLoading: !failure };
     },
     ...(readers && { exported: (_snapshot, ids) => exportConsumers(readers, ids) }),
+    wrapItemEdit: (run, [id]) => editGroup(lag, address, findGroup(id), run),
     async act(action, id) {
-      const group = readers?.groups.find(({ sample }) => sample.id === id);
+      const group = findGroup(id);
       if (!group) return;
       if (action === SHOW_UNREAD)
         return host.showRange(address, { from: { kind: "group", group: id }, order: "oldest" });
@@ -52,9 +57,7 @@ export function createConsumersTab(
       if (action === SHOW_LAG) return host.showLag(target);
       const edit = edits.find((one) => one.id === action);
       if (!edit) return;
-      const run = () => host.runEdit(edit.id, target, edit.answers ?? {});
-      await (group.verdict.state === "STOPPED" ? lag.monitor(address).whileEditing(id, run) : run());
-      lag.refresh(address);
+      await editGroup(lag, address, group, () => host.runEdit(edit.id, target, edit.answers ?? {}));
     },
   };
 }
@@ -94,6 +97,7 @@ async function consumersTable(
   write: TableWriter,
   { groups, takenAt, missing }: TopicReaders,
   edits: readonly Action[],
+  findItem: (group: GroupLag) => PageItem | undefined,
 ): Promise<Table> {
   const actions = [SHOW_LAG, SHOW_UNREAD, ...edits.map(({ id }) => id)];
   const rows = await writeRows(groups, (group) => {
@@ -102,6 +106,7 @@ async function consumersTable(
     return {
       id: sample.id,
       link: SHOW_LAG,
+      item: findItem(group),
       actions: sample.query ? [SHOW_LAG] : actions,
       cells: {
         group: shown(sample.id),

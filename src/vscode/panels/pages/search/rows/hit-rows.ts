@@ -9,7 +9,7 @@ import { cellText } from "../../../../../webview/panel/lines";
 import { type Cell, FIELD, type Row } from "../../../../../webview/panel/protocol/table";
 import { compileHighlight } from "../../../../../webview/panel/search/highlight";
 import { formatCell, MAX_CELL_LENGTH } from "../../../frame/field-columns";
-import type { FrameParts, RowView, Table } from "../../../frame/kind";
+import type { FrameParts, PageItem, PageRow, RowView, Table } from "../../../frame/kind";
 import { TableWriter } from "../../../frame/table-writer";
 import type { PlacesSnapshot } from "../reading/snapshot";
 import { describeForm } from "./form-titles";
@@ -20,12 +20,18 @@ import { describeHitTime, findHitTime, type HitTime } from "./hit-time";
 import { hasMoreHits, hasUnreadPart, listProblems, listSeenFields, searchView, summarizeHits } from "./search-view";
 import { getUnitWords } from "./units";
 
-/** what can be done with a hit; only records can be sent again */
-const ACTIONS = ["open", "compare", "copyAddress"];
-const MESSAGE_ACTIONS = ["open", "publish", "compare", "copyAddress"];
-const RECORD_ACTIONS = ["open", "copyValue", "compare", "send", "resend", "hide", "copyAddress"];
-export const listActions = ({ item, channel }: SearchHit): readonly string[] =>
-  item.facts.has("offset") ? RECORD_ACTIONS : channel ? MESSAGE_ACTIONS : ACTIONS;
+/** The page's own actions. A hit that is an item also has those of the tree. */
+export function listActions(hit: SearchHit): readonly string[] {
+  if (hit.item.facts.has("offset")) return ["open", "compare", "send", "editAndResend", "hide"];
+  return ["open", ...(hit.channel ? [PUBLISH.id] : []), "compare", ...(findHitItem(hit) ? [] : ["copyAddress"])];
+}
+
+/** Undefined for a message, and for a part of an item: Delete on one row of a file must not take the file. */
+export function findHitItem({ address, item, file, channel }: SearchHit): PageItem | undefined {
+  if (channel || item.isEntry || file?.row !== undefined) return undefined;
+  if (item.facts.has("offset")) return { address, type: item.value === null ? "tombstone" : undefined };
+  return { address, type: file?.type ?? item.facts.get("key.type")?.toString() };
+}
 
 export const PUBLISH: Edit = { id: "publish", title: text("Publish to Channel…"), on: [], group: "create" };
 
@@ -118,9 +124,8 @@ export function searchFrame(
         icon: "go-to-file",
         isDefault: true,
       },
-      { id: "copyValue", label: write.say(text("Copy Value")), icon: "copy" },
       { id: "compare", label: write.say(text("Compare with…")), icon: "arrow-swap" },
-      ...(mayEdit ? [send, { id: "resend", label: write.say(text("Edit and Resend…")), icon: "edit" }] : []),
+      ...(mayEdit ? [send, { id: "editAndResend", label: write.say(text("Edit and Resend…")), icon: "edit" }] : []),
       { id: PUBLISH.id, label: write.say(PUBLISH.title), icon: "broadcast" },
       { id: "hide", label: write.say(text("Hide Similar…")), icon: "eye-closed" },
       { id: "copyAddress", label: write.say(text("Copy Address")), icon: "link" },
@@ -181,7 +186,7 @@ export async function searchTable(
   const formatPlace = (hit: SearchHit) => formatHitPlace(hit, formatPath);
   const isOwnPlace = places.every(({ address }) => formatAddress(address) === formatAddress(connection));
   const highlight = compileHighlight(wanted);
-  const timed: (Pick<SearchHit, "time" | "sequence"> & { readonly row: Row })[] = [];
+  const timed: (Pick<SearchHit, "time" | "sequence"> & { readonly row: PageRow })[] = [];
   const slice = new TimeSlice();
   for (const hit of hits) {
     const parts = await readParts(hit.item);
@@ -214,7 +219,7 @@ export async function searchTable(
     hit: SearchHit,
     { key, value, jsonError }: HitParts,
     time: HitTime | undefined,
-  ): Promise<Row> {
+  ): Promise<PageRow> {
     const { item, outcome } = hit;
     const where = !isOwnPlace ? formatPlace(hit) : isNamedInTitle(connection, hit) ? "" : placeName(hit, formatPath);
     const content = item.text("value");
@@ -257,6 +262,7 @@ export async function searchTable(
       id: hitId(hit),
       cells,
       actions: listActions(hit),
+      item: findHitItem(hit),
       changedAt: snapshot.arrivals?.get(hit),
       ...(warning ? { tone: "warning" } : {}),
       ...(places.length > 1 ? { facets: { place: [formatPlace(hit)] } } : {}),
