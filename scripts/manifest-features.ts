@@ -1,5 +1,7 @@
 // The commands and menus of features, on the rows of the systems that offer them.
+
 import type { System } from "../src/core/contract/system";
+import { findFixedPath } from "../src/core/contract/system";
 import {
   type Feature,
   features,
@@ -78,7 +80,7 @@ function buildPaletteCondition(feature: Feature, command: string): string {
 
 /** Whether a system has a command under its own name that opens the feature for a whole connection. */
 const hasOwnCommand = (feature: Feature, system: System): boolean =>
-  listShortcuts(feature, [system]).some(({ asksPlace, prompt }) => !asksPlace && !prompt);
+  listShortcuts(feature, [system]).some((shortcut) => !shortcut.place || findFixedPath(shortcut));
 
 /** The command of each feature lists the watches of all, so the menus need only one. */
 const STOP_WATCHING = lag.watches.stop;

@@ -5,6 +5,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Edit } from "../src/core/contract/edit";
 import type { System } from "../src/core/contract/system";
+import { findFixedPath } from "../src/core/contract/system";
 import { fill, inEnglish, type LocaleContext, render } from "../src/core/text";
 import { BASELINE_FILES, buildSchema } from "../src/features/changes/baseline/schema";
 import { PANEL_IDS } from "../src/features/features";
@@ -355,7 +356,7 @@ function menus(): Record<string, Entry[]> {
           ...listToggleCommands(system).map((id, index) => item(id, connection, `4_show@${index + 2}`)),
         ];
       }),
-      ...SHORTCUTS.filter(({ path }) => path).map(({ id, system }) =>
+      ...SHORTCUTS.filter(findFixedPath).map(({ id, system }) =>
         item(id, `${rowOfSystem(system)} && viewItem =~ /^connection/`, "1_panel@8"),
       ),
       ...featureRowItems(),

@@ -51,7 +51,9 @@ for (const [release, stored] of [
 
     it("finds saved drafts, from their tabs and from their commands", async () => {
       const files = new DraftFiles(join(storage, DRAFTS_FOLDER), async () => "template");
-      const edits = systems.flatMap(({ edits = [] }) => edits.filter(({ inEditor }) => inEditor).map(({ id }) => id));
+      const edits = systems.flatMap(({ edits = [] }) =>
+        edits.filter(({ opens }) => opens === "draft").map(({ id }) => id),
+      );
       for (const { edit, target, uri, content } of stored.drafts) {
         assert.ok(edits.includes(edit), edit);
         assert.equal(formatAddress(draftTarget(Uri.parse(uri))), target);

@@ -30,7 +30,7 @@ export interface LoadedTls {
 const machineContexts = new Map<boolean, SecureContext>();
 
 export const trustsMachine = (tls: TlsSettings): boolean =>
-  tls.keepsMachineTrust === true || (tls.ca === undefined && tls.trustStore === undefined);
+  tls.alsoTrusts === "machine" || (tls.ca === undefined && tls.trustStore === undefined);
 
 /**
  * Reads the files of the settings. Rejects with a failure that names the wrong field.
@@ -53,7 +53,7 @@ export async function loadTls(
     if (file.isTrust) for (const certificate of certificates) trusted.add(certificate);
     else own = { certificates: file.name === "key" ? own.certificates : certificates, keys };
   }
-  const publicRoots = tls.ca !== undefined && !tls.trustsOnlyCa ? rootCertificates : [];
+  const publicRoots = tls.ca !== undefined && tls.alsoTrusts !== "nobody" ? rootCertificates : [];
   const trust = {
     ...buildOptions([...(trustsMachine(tls) ? listMachineAuthorities(system) : publicRoots), ...trusted]),
     // In Java every entry of a trust store is an anchor, also an intermediate or the server's own certificate.

@@ -45,7 +45,7 @@ export class TlsClient {
 
   private async loadCached(tls: TlsSettings, system: readonly string[]): Promise<LoadedTls> {
     const files = listCertificateFiles(tls);
-    const key = JSON.stringify([files, tls.trustsOnlyCa, tls.keepsMachineTrust, system.length]);
+    const key = JSON.stringify([files, tls.alsoTrusts, system.length]);
     let version = "";
     for (const file of files) version += `${await readFileVersion(file)};`;
     const cached = this.cache.get(key);

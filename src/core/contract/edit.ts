@@ -22,10 +22,12 @@ export interface Edit {
   /** true: on several nodes at a time */
   readonly many?: boolean;
   readonly onMatches?: MatchEdit;
-  /** true: opens the value as a document; if it cannot be saved as one, the edit is offered as “Replace Value…” */
-  readonly asDocument?: boolean;
-  /** true: its only input, `document`, is written in an editor tab; see `EditSource.template` */
-  readonly inEditor?: boolean;
+  /**
+   * What it opens in the editor instead of asking for its inputs.
+   * - `document`: the value itself. If that cannot be saved as a document, the edit is offered as “Replace Value…”.
+   * - `draft`: its only input, `document`. See `EditSource.template`.
+   */
+  readonly opens?: "document" | "draft";
   /** The link above such a draft that sends it: "Insert into shop.orders…". Absent: it produces a record to a topic. */
   labelDraft?(connection: string, target: Address): Text;
   /** True: its draft may have more than JSON, which the editor must not mark as an error. */
@@ -73,10 +75,10 @@ export interface EditSource {
   planUndo?(at: Address, saved: SavedEdit, signal: AbortSignal): Promise<EditPlan>;
   /** Present in a system that has checkpoints. */
   readonly restore?: RestoreSource;
-  /** The JSON with comments that an edit with `inEditor` starts from. */
+  /** The JSON with comments that an edit with a draft starts from. */
   template?(target: Address, signal: AbortSignal): Promise<Template>;
   /**
-   * Checks the document of an edit with `inEditor`. Called after each change, so it sends as few requests as possible.
+   * Checks the document of an edit with a draft. Called after each change, so it sends as few requests as possible.
    */
   validate?(target: Address, document: string, signal: AbortSignal): Promise<readonly InputProblem[]>;
 }

@@ -52,10 +52,12 @@ interface TransferTarget {
   readonly depth?: number;
   /** The choices for items that may come from several such places: each keeps its own, or all go to one. */
   readonly choices?: { readonly one: Text; readonly own: Text; readonly detail?: Text };
-  /** true: the first write creates it */
-  readonly mayBeNew?: boolean;
-  /** true: it is a database with a number instead of a name */
-  readonly isNumbered?: boolean;
+  /**
+   * What the user may type. By default, that is the name of something that exists.
+   * - `anyName`: the first write creates it.
+   * - `number`: it is a database with a number instead of a name.
+   */
+  readonly accepts?: "anyName" | "number";
   /** The text for the target that contains a path. */
   format(path: Address["path"]): string;
 }

@@ -99,9 +99,7 @@ export interface PageFact {
   readonly text: Text;
   /** The tooltip. */
   readonly note?: Text;
-  /** True: a failure has made it unknown or incomplete. */
-  readonly isMissing?: boolean;
-  /** True: it needs attention. */
+  /** True if it needs attention, also because a failure has made it unknown or incomplete. */
   readonly isTrouble?: boolean;
 }
 

@@ -34,10 +34,12 @@ export interface TlsSettings {
   readonly trustStore?: string;
   /** false: the authority is checked, but not the name */
   readonly verifyHostname?: boolean;
-  /** true: `ca` replaces the public authorities; absent: it adds to them */
-  readonly trustsOnlyCa?: boolean;
-  /** true: `ca` and `trustStore` add to everything that is trusted without them */
-  readonly keepsMachineTrust?: boolean;
+  /**
+   * Whom it trusts besides `ca` and `trustStore`. By default, `ca` adds to the public authorities.
+   * - `nobody`: `ca` replaces the public authorities.
+   * - `machine`: everything that is trusted without them.
+   */
+  readonly alsoTrusts?: "nobody" | "machine";
   /** what precedes the names of the fields `ca` and `trustStore` and of the password, such as `registry.` */
   readonly trustPrefix?: string;
   /** the same for `cert`, `key` and `keyStore` */

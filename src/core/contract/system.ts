@@ -520,17 +520,20 @@ export interface Shortcut {
   /** the last part of the command's name */
   readonly id: string;
   readonly title: Text;
-  /** true: asks for a place with the system's first `GoTo`; absent: opens the whole connection */
-  readonly asksPlace?: boolean;
+  /**
+   * The place that it opens, by default the whole connection. "goTo" asks for it with the system's first `GoTo`, and a
+   * `PlacePrompt` asks for a place which that does not find.
+   */
+  readonly place?: "goTo" | PlacePrompt | Pick<Address, "path">;
   /** true: shows new data as it arrives */
   readonly isLive?: boolean;
-  /** the place that it opens in a connection; absent: the whole connection */
-  readonly path?: Address["path"];
-  /** asks for a place that the system's `GoTo` does not find */
-  readonly prompt?: PlacePrompt;
   /** kinds of rows that have it in their menu, and with `icon` as a button: `places` open at once, `lists` show the prompt */
   readonly rows?: { readonly places: readonly string[]; readonly lists: readonly string[]; readonly icon?: string };
 }
+
+/** The path that a shortcut opens without a question. Undefined if it asks, or opens the whole connection. */
+export const findFixedPath = ({ place }: Pick<Shortcut, "place">): Address["path"] | undefined =>
+  typeof place === "object" && "path" in place ? place.path : undefined;
 
 export interface PlacePrompt {
   readonly help: Text;
@@ -550,12 +553,13 @@ interface SearchOffer extends Offer {
   readonly hasTimes?: boolean;
   /** Whether an address may be one collection, whose entries the editor searches. Never asks the server. */
   hasEntries?(address: Address): boolean;
-  /** true: its items describe the server's objects, and are no stored values that could have a format */
-  readonly isDescriptive?: boolean;
-  /** true: its hits are files, which are downloaded instead of exported, and whose rows have no key or value */
-  readonly findsFiles?: boolean;
-  /** true: the palette has `<system>.replay`, which sends a range of its records again */
-  readonly canReplay?: boolean;
+  /**
+   * What its hits are, if they are not plain stored values.
+   * - `descriptions`: they describe the server's objects, and have no format.
+   * - `files`: they are downloaded instead of exported, and their rows have no key or value.
+   * - `records`: the palette has `<system>.replay`, which sends a range of them again.
+   */
+  readonly finds?: "descriptions" | "files" | "records";
   /** the kinds of rows that can be marked; absent: those of `menu` */
   readonly marked?: readonly string[];
   /** Whether an address is one record of a log, whose search reads its partition. Never asks the server. */

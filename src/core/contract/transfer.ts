@@ -95,9 +95,10 @@ export interface ImportOptions {
   readonly onRejectedTimestamp?: () => void;
   /** Set for a replay: records get new timestamps, and keep their partition only in a topic that they come from. */
   readonly sendAgain?: {
-    /** true: each dead letter goes to the topic that its headers name */
-    readonly toOriginalTopic?: boolean;
-    /** true: retry and error headers are removed */
-    readonly asFirstAttempt?: boolean;
+    /**
+     * Present if each dead letter goes back to the topic that its headers name.
+     * "firstAttempt" also removes its retry and error headers.
+     */
+    readonly returnsAs?: "unchanged" | "firstAttempt";
   };
 }

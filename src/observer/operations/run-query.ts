@@ -70,7 +70,7 @@ export async function runQuery<Result extends ApiCompleteness>(
   const unused = [
     ...explainUnusedConditions(literal.conditions, Boolean(from ?? to)),
     entries && !places.some((place) => mayHaveEntries(observer, place, literal)) && NO_ENTRIES,
-    chain && findSearchOffer(observer, address)?.isDescriptive && NO_FORMAT,
+    chain && findSearchOffer(observer, address)?.finds === "descriptions" && NO_FORMAT,
   ];
   const pattern = byKey?.conditions.keyPattern;
   if (byKey && pattern !== undefined && !(await hasKey(call, stores, pattern)))

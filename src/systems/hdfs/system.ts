@@ -30,7 +30,7 @@ export const hdfs: System = {
       unit: "files",
       menu: ["hdfs.directory"],
       hasTimes: true,
-      findsFiles: true,
+      finds: "files",
       shortcuts: [{ id: "search", title: text("Search Files…") }],
     },
     diskUsage: { menu: ["hdfs.directory"] },

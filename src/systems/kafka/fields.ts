@@ -110,7 +110,7 @@ function checkSpark(values: Values): FieldProblem {
 
 /** The TLS settings of the connection, which are the same for all brokers. */
 export const tlsIn = (values: Values) =>
-  values.ssl === true ? { tls: { ...readTlsSettings(values), trustsOnlyCa: true } } : {};
+  values.ssl === true ? { tls: { ...readTlsSettings(values), alsoTrusts: "nobody" as const } } : {};
 
 export const brokerDestination = ({ host, port }: HostPort, values: Values): Destination =>
   mapDestination({ host, port, ...tlsIn(values) }, values);

@@ -69,13 +69,13 @@ export const kafka: System = {
       },
       menu: ["kafka.topics", "kafka.partition", "kafka.group"],
       marked: ["kafka.topic", "kafka.topics", "kafka.partition"],
-      canReplay: true,
+      finds: "records",
       shortcuts: [
-        { id: "browseMessages", title: text("Browse Records…"), asksPlace: true, rows: ON_TOPICS },
+        { id: "browseMessages", title: text("Browse Records…"), place: "goTo", rows: ON_TOPICS },
         {
           id: "tailTopic",
           title: text("Tail Topic…"),
-          asksPlace: true,
+          place: "goTo",
           isLive: true,
           rows: { ...ON_TOPICS, icon: "pulse" },
         },

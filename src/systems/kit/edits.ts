@@ -108,7 +108,7 @@ export interface EditSourceOptions<Context> {
   ) => Promise<EditDraft<Context>>;
   /** Loads the code of restores, in a system that has checkpoints. */
   readonly restore?: () => Promise<RestoreSupport<Context>>;
-  /** Provides the template and the validation for edits with `inEditor`. */
+  /** Provides the template and the validation for edits that open a draft. */
   readonly editor?: EditorSupport<Context>;
 }
 

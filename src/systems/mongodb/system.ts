@@ -57,7 +57,7 @@ export const mongodb: System = {
       placeholder: "shop.orders",
       depth: 2,
       choices: { one: text("One Collection or Database…"), own: text("Keep the Collection Names") },
-      mayBeNew: true,
+      accepts: "anyName",
       format: (path) =>
         path
           .slice(0, 2)

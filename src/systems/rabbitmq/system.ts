@@ -42,7 +42,7 @@ export const rabbitmq: System = {
     },
     queues: { menu: ["rabbitmq.queues"], placeAt: parseQueuePlace },
     search: {
-      isDescriptive: true,
+      finds: "descriptions",
       menu: ["rabbitmq.vhost", "rabbitmq.queues", "rabbitmq.exchanges", "rabbitmq.connections"],
       marked: ["rabbitmq.vhost", "rabbitmq.queues"],
       shortcuts: [{ id: "search", title: text("Search Queues and Exchanges…") }],

@@ -37,7 +37,7 @@ export const redis: System = {
     entries: {
       menu: [],
       onMarkedRows: true,
-      shortcuts: [{ id: "openKeyAsTable", title: text("Open Key as Table…"), asksPlace: true }],
+      shortcuts: [{ id: "openKeyAsTable", title: text("Open Key as Table…"), place: "goTo" }],
     },
     lag: lagOffer,
     locks: lockRows,
@@ -96,7 +96,7 @@ export const redis: System = {
       help: text("The number of the target database"),
       placeholder: "0",
       depth: 1,
-      isNumbered: true,
+      accepts: "number",
       choices: {
         one: text("One Database…"),
         own: text("Keep the Database Numbers"),

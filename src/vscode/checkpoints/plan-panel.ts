@@ -23,7 +23,7 @@ export interface PlanPanelHost {
 export class PlanPanel implements PanelKind<ShownPlan> {
   readonly id = "restore";
   readonly title = text("Restore Plan");
-  readonly perWindow = true;
+  readonly onePer = "window";
   private readonly changed = new Listeners();
   private state: MonitorState<ShownPlan> = { status: "waiting" };
 
@@ -46,7 +46,7 @@ export class PlanPanel implements PanelKind<ShownPlan> {
       heading: buildHeading(plan, write),
       tabs: plan && buildTabs(plan, choices?.tab, write),
       filtering: "group",
-      readsOnce: true,
+      updates: "onRequest",
       columns: [
         column("name", text("Name"), { grow: 6, minWidth: 210, essential: true, isName: true }),
         column("action", text("Action"), { grow: 4, minWidth: 120, essential: true }),

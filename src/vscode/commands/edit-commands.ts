@@ -32,7 +32,7 @@ export function editCommands(
         if (!row && (await runOnPage(view, edit))) return;
         const targets = selectTargets(edit, row, rows?.filter(isRow) ?? (row ? [row] : view.selected));
         const addresses = targets.length ? targets : await askTarget(view, services, edit);
-        if (!edit.asDocument) return editor.run(edit, addresses);
+        if (edit.opens !== "document") return editor.run(edit, addresses);
         const [first] = addresses;
         if (!first || !(await ensureEditable(services.profiles, first)) || (await openedToSave(first, services)))
           return;

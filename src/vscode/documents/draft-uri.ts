@@ -18,7 +18,7 @@ export function draftUri(editId: string, target: Address): Uri {
 
 /** No two systems have drafts with the same ID, so this works before the profiles are read. */
 export const findDraftEdit = ({ query }: Uri): Edit | undefined =>
-  systems.flatMap(({ edits = [] }) => edits).find(({ id, inEditor }) => inEditor && id === query);
+  systems.flatMap(({ edits = [] }) => edits).find(({ id, opens }) => opens === "draft" && id === query);
 
 /** False for the folders above a draft. */
 export const isDraftFile = ({ path }: Uri): boolean => path.endsWith(ENDING);

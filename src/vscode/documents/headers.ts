@@ -70,7 +70,7 @@ export class DocumentHeaders implements Disposable {
     const part = uri.scheme === SCHEME ? this.documents.part(uri) : undefined;
     const takesTyping = part !== undefined && canBeSaved(part);
     return (findSystem(connection.system)?.edits ?? [])
-      .filter((edit) => edit.on.includes(node.kind) && isInHeader(edit) && !(edit.asDocument && takesTyping))
+      .filter((edit) => edit.on.includes(node.kind) && isInHeader(edit) && !(edit.opens === "document" && takesTyping))
       .map(({ id, title }) => ({
         title: id === "setTtl" ? l10n.t("Set TTL…") : localize(title),
         command: `clusterObserver.${connection.system}.${id}`,
@@ -127,4 +127,4 @@ export class DocumentHeaders implements Disposable {
 
 const toKey = (source: Uri): string => formatAddress({ ...addressOfUri(source), part: undefined });
 
-const isInHeader = ({ id, asDocument, key }: Edit): boolean => asDocument || id === "setTtl" || key === "delete";
+const isInHeader = ({ id, opens, key }: Edit): boolean => opens === "document" || id === "setTtl" || key === "delete";

@@ -38,7 +38,7 @@ export interface DraftHost {
   readonly storage: string;
 }
 
-/** The editor tabs of edits with `inEditor`. Saving keeps a draft; only `produce` writes to a server. */
+/** The editor tabs of edits that open a draft. Saving keeps a draft; only `produce` writes to a server. */
 export class Drafts implements Disposable {
   readonly files: DraftFiles;
   private readonly validation: DraftValidation;
@@ -99,7 +99,7 @@ export class Drafts implements Disposable {
       // Both are read at once, since the text names the topic.
       const [target, content] = [findTarget(document), document.getText()];
       const system = this.host.services.observer.connection(target)?.system ?? "";
-      const edit = findSystem(system)?.edits?.find(({ id, inEditor }) => inEditor && id === document.uri.query);
+      const edit = findSystem(system)?.edits?.find(({ id, opens }) => opens === "draft" && id === document.uri.query);
       if (!edit) throw nothingAt(target);
       if (document.isDirty) await document.save();
       void this.validation.update(document);

@@ -176,7 +176,7 @@ export class EditRunner {
     const [first] = targets;
     if (!first) return undefined;
     if (!edit.reads) requireEditable(this.services.observer, first);
-    if (edit.inEditor && given.document === undefined) {
+    if (edit.opens === "draft" && given.document === undefined) {
       await this.openDraft(edit, first);
       return undefined;
     }

@@ -23,7 +23,7 @@ export async function askTarget(
   const [goTo] = findSystem(system)?.goTo ?? [];
   const kind = findSystem(system)?.transfer?.target;
   if (!goTo || !kind) return undefined;
-  const { help, placeholder, depth = 0, choices, mayBeNew, format } = kind;
+  const { help, placeholder, depth = 0, choices, accepts, format } = kind;
   if (depth && at.path.length === depth) return at;
   const top = root(at.profile, at.connection);
   const title = formatPromptTitle(command, top);
@@ -32,14 +32,20 @@ export async function askTarget(
     const chosen = await pickOne([{ label: localize(choices.one) }, own], { title });
     if (!chosen || chosen === own) return chosen && at;
   }
-  if (kind.isNumbered) {
+  if (accepts === "number") {
     // Any key shows the database of the URL. If that is not 0, it is the one that the target's programs use.
     const key = goTo.parse("key", top, values);
     const own = "path" in key ? format(key.path) : placeholder;
     return askDatabase(top, title, help, (own === "0" && format(like.path)) || own);
   }
   const parse = (typed: string) => checkTarget(goTo.parse(typed, top, values), depth, placeholder);
-  return askAddress(observer, { ...goTo, help, placeholder, parse, mayBeNew }, top, title, format(like.path));
+  return askAddress(
+    observer,
+    { ...goTo, help, placeholder, parse, mayBeNew: accepts === "anyName" },
+    top,
+    title,
+    format(like.path),
+  );
 }
 
 /** The number is typed, since a server lists only the databases that have keys. */

@@ -22,7 +22,7 @@ export function Header({ rowItems, ...props }: LinesProps & { readonly rowItems?
       onAction={(action) => model.act(action, "")}
       onTab={(tab) => model.selectTab(tab)}
     >
-      {frame.withoutPolling ? null : <UpdateControls {...props} />}
+      {frame.updates === "pushed" ? null : <UpdateControls {...props} />}
       {recording ? (
         <span class="recording" title={recording.title}>
           <Icon name="record" />
@@ -34,11 +34,11 @@ export function Header({ rowItems, ...props }: LinesProps & { readonly rowItems?
 }
 
 function UpdateControls({ model, state, frame }: PanelProps) {
-  const { words, readsOnce } = frame;
+  const { words, updates } = frame;
   const searches = frame.filtering === "search";
   const { paused } = state.choices;
   // A running search has its Stop button.
-  const canPause = paused || !readsOnce || state.status.state === (searches ? "live" : "searching");
+  const canPause = paused || !updates || state.status.state === (searches ? "live" : "searching");
   return (
     <>
       <StatusLine model={model} state={state} frame={frame} />
@@ -78,10 +78,10 @@ function listRowItems({ model, state: { taken, checked }, frame, lines }: LinesP
 function listSettings({
   model,
   state: { choices },
-  frame: { words, readsOnce, withoutPolling, intervals },
+  frame: { words, updates, intervals },
 }: PanelProps): readonly MenuItem[] {
   const { utc, intervalMs } = choices;
-  const current = readsOnce || withoutPolling ? undefined : intervals.find(({ ms }) => ms === intervalMs);
+  const current = updates ? undefined : intervals.find(({ ms }) => ms === intervalMs);
   const items = intervals.map(({ ms, label }) => ({
     id: `${ms}`,
     label,

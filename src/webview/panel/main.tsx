@@ -90,11 +90,11 @@ function Panel({ model, state, frame }: PanelProps) {
   const { open } = choices;
   const openRow = open === undefined ? undefined : store.byId.get(open);
   const usualSide = useDetailsSide();
-  const side = frame.hasFewRows ? "below" : usualSide;
+  const side = frame.layout === "fewRows" ? "below" : usualSide;
   // Decided when the details open, so that they do not move as rows come and go.
   const hasFewRows = useMemo(() => store.rows.length <= FEW_ROWS, [open === undefined, taken === undefined]);
-  const fitsRows = open !== undefined && side === "below" && (frame.hasFewRows || hasFewRows);
-  const share = frame.hasLongDetails ? (hasFewRows || side === "below" ? 0.6 : 0.5) : undefined;
+  const fitsRows = open !== undefined && side === "below" && (frame.layout === "fewRows" || hasFewRows);
+  const share = frame.layout === "longDetails" ? (hasFewRows || side === "below" ? 0.6 : 0.5) : undefined;
 
   const close = useMemo(
     () => () => {

@@ -25,7 +25,7 @@ describe("TlsClient", () => {
       ca: company.file("ca.crt"),
       cert: company.file("ec.chain"),
       key: company.file("ec.key"),
-      trustsOnlyCa: true,
+      alsoTrusts: "nobody" as const,
     };
   });
   after(() => company.remove());
@@ -162,9 +162,12 @@ describe("TlsClient", () => {
     it(`trusts ${variable} unless a field or a setting says otherwise`, async () => {
       const { cert, key } = pem;
       const other = company.file("rsa.crt");
-      const cases = [{}, { ca: other }, { trustStore: other }, { trustStore: other, keepsMachineTrust: true }].map(
-        (trust) => ({ cert, key, ...trust }),
-      );
+      const cases = [
+        {},
+        { ca: other },
+        { trustStore: other },
+        { trustStore: other, alsoTrusts: "machine" as const },
+      ].map((trust) => ({ cert, key, ...trust }));
       const script = `const { whoAmI, dialerWith } = require(${JSON.stringify(require.resolve("./company"))});
         const cases = ${JSON.stringify(cases)};
         const withoutSystem = whoAmI(${port}, cases[0], dialerWith({}, () => false));

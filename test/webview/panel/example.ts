@@ -18,7 +18,7 @@ export const frame: Frame = {
       { text: "{0} in trouble", value: "12", tone: "error" },
     ],
   },
-  hasLongDetails: true,
+  layout: "longDetails",
   columns: [
     { id: "group", label: "Group", grow: 4, minWidth: 140, sortable: true },
     { id: "verdict", label: "Verdict", grow: 2, minWidth: 130, sortable: true, help: "The assessment of the group." },

@@ -31,7 +31,7 @@ const tabs = [
 ];
 const frame: Frame = {
   ...lagFrame,
-  hasLongDetails: false,
+  layout: undefined,
   heading: {
     name: "cart:2043:items",
     icon: "list-ordered",

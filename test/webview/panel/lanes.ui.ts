@@ -20,7 +20,7 @@ describe("a lock recording in the webview", () => {
     const own = {
       ...lockHeading(write, { recorded }, undefined, "recording"),
       columns: listRecordingColumns(write),
-      withoutPolling: true,
+      updates: "pushed" as const,
     };
     panel = await panels.open({ theme: "dark", width: 1220, height: 730 });
     await panel.receive({ type: "frame", frame: { ...frame, ...own }, choices: { ...choices, utc: true } });

@@ -47,7 +47,7 @@ describe("the search of a panel", () => {
 
   async function open(options: PanelOptions = {}): Promise<void> {
     panel = await panels.open(options);
-    const searching: Frame = { ...frame, title: "Search", filtering: "search", readsOnce: true };
+    const searching: Frame = { ...frame, title: "Search", filtering: "search", updates: "onRequest" };
     await panel.receive({ type: "frame", frame: searching, choices });
     await panel.receive(
       rowsMessage([groupRow(0), groupRow(1)], {

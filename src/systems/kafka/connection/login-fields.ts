@@ -154,7 +154,8 @@ export function tokenServer(values: Values): Server | undefined {
   if (!isWebAddress(address)) return undefined;
   const { protocol, host, port } = address;
   const { ca, trustStore } = readTlsSettings(values);
-  const security = protocol === "https:" ? { tls: { ca, trustStore, keepsMachineTrust: true }, isHttp: true } : {};
+  const security =
+    protocol === "https:" ? { tls: { ca, trustStore, alsoTrusts: "machine" as const }, isHttp: true } : {};
   const fields = { host: "oauth.tokenUrl", ca: "ca" };
   return mapDestination({ role: text("The token server"), host, port, ...security, fields }, values);
 }

@@ -15,7 +15,7 @@ export function keyEdits(system: string, spaces: readonly string[]) {
   return {
     onKey,
     setKey: { id: "setKey", title: text("New Key…"), on, group: "create" },
-    editKey: { ...onKey, id: "editKey", title: text("Edit…"), asDocument: true, group: "change" },
+    editKey: { ...onKey, id: "editKey", title: text("Edit…"), opens: "document", group: "change" },
     replaceValue: { ...onKey, id: "replaceValue", title: text("Replace Value…"), group: "change" },
     setTtl: { ...onKey, id: "setTtl", title: text("Set Time to Live…"), many: true, group: "change" },
     delete: { ...onKey, id: "delete", title: text("Delete…"), many: true, group: "remove", key: "delete" },

@@ -4,7 +4,7 @@ import { text } from "../../../core/text";
 import { isDocument, parseTarget } from "../tree/target";
 
 const IN_DRAFT: Omit<Edit, "id" | "title" | "on"> = {
-  inEditor: true,
+  opens: "draft",
   extendsJson: true,
   labelDraft: (connection, { path }) =>
     text(

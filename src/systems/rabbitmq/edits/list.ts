@@ -12,7 +12,7 @@ export const EDITS_OF_RABBITMQ: readonly Edit[] = [
     ...publishing,
     id: "publishInEditor",
     title: text("Publish Message…"),
-    inEditor: true,
+    opens: "draft",
     labelDraft(connection, { path }) {
       const [vhost = "", , name] = path.map(segmentText);
       return text("Publish to {0} › {1}…", connection, shown(nameIn(vhost, name || "amq.default")));

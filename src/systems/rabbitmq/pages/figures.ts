@@ -36,7 +36,7 @@ export function sumUp(queues: readonly Queue[], areAll = true): readonly PageFac
   };
   const isUnknown = waiting.length > 0 && waiting.every(({ ready }) => ready === undefined);
   return [
-    ...(isUnknown ? [{ text: text("messages unknown"), isMissing: true }] : []),
+    ...(isUnknown ? [{ text: text("messages unknown"), isTrouble: true }] : []),
     ...total("ready", (amount) => text("{0} ready", amount)),
     ...total("unacknowledged", (amount) => text("{0} unacked", amount)),
   ];

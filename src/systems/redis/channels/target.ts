@@ -50,7 +50,7 @@ export const listenShortcut: Shortcut = {
   title: text("Listen to Channel as a Subscriber…"),
   isLive: true,
   rows: { places: ["redis.channel"], lists: ["redis.channels"], icon: "broadcast" },
-  prompt: {
+  place: {
     help: text("A channel or pattern, such as orders.*. Publishers will count you as a subscriber."),
     choices(typed, connection) {
       const kinds: readonly ChannelKind[] = /[*?[]/.test(typed)

@@ -95,7 +95,7 @@ export function serverAt(
   fields: Server["fields"] = FIELDS,
 ): Server {
   if (socket) return { role, host, port, socket, fields };
-  const security = tls ? { tls: { ...readTlsSettings(values), trustsOnlyCa: true } } : {};
+  const security = tls ? { tls: { ...readTlsSettings(values), alsoTrusts: "nobody" as const } } : {};
   return mapServer({ role, host, port, ...security, fields }, values);
 }
 

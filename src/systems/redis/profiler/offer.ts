@@ -11,7 +11,7 @@ export const profilerShortcut: Shortcut = {
   id: "openProfiler",
   title: text("Open Profiler"),
   isLive: true,
-  path: [PROFILER],
+  place: { path: [PROFILER] },
 };
 
 export const profilerOffer: ProfilerOffer = {

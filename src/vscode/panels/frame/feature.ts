@@ -1,7 +1,9 @@
 // The parts of a feature in the editor. Each feature adds a panel; polling, tree rows and watches are optional.
+
 import { commands, l10n, Uri, window, workspace } from "vscode";
 import { watchesKey } from "../../../connections/stored";
 import { type Address, root } from "../../../core/address";
+import { findFixedPath } from "../../../core/contract/system";
 import { type Text, verbatim } from "../../../core/text";
 import {
   type Feature,
@@ -97,14 +99,14 @@ export function addPanel<S>(context: FeatureContext, feature: Feature, options: 
     const usesRow = showRow === show && !system.offers?.[id]?.onMarkedRows;
     context.addCommands({ [command]: open(usesRow ? options.wanted : undefined, system.id) });
   }
-  for (const { id: command, system, title, asksPlace, isLive, path, prompt, rows } of listShortcuts(feature, systems)) {
+  for (const { id: command, system, title, place, isLive, rows } of listShortcuts(feature, systems)) {
     const locate = async (target?: Target) => {
-      const clicked = (rows || path) && addressOfTarget(target);
+      const clicked = (rows || findFixedPath({ place })) && addressOfTarget(target);
       if (clicked && target?.type === "node" && rows?.places.includes(target.node.kind)) return clicked;
       const connection = clicked ? { ...clicked, path: [] } : await pick(system.id);
-      if (connection && prompt) return promptPlace(title, prompt, connection);
-      if (connection && path) return { ...connection, path };
-      return connection && asksPlace ? askInConnection(observer, connection, title) : connection;
+      if (!connection || !place) return connection;
+      if (place === "goTo") return askInConnection(observer, connection, title);
+      return "path" in place ? { ...connection, ...place } : promptPlace(title, place, connection);
     };
     const run = async (target?: Target) => {
       const address = await locate(target);

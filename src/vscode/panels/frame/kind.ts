@@ -29,12 +29,11 @@ export interface PageKind<S> {
   titleAt?(address: Address, choices: InitialChoices): Text | undefined;
   /** The address that the title names, if a snapshot covers less than the panel's address. */
   scopeOf?(snapshot: S, address: Address): Address | undefined;
-  /** true: there is a panel for each address, not for each connection */
-  readonly perAddress?: boolean;
-  /** true: there is a panel for each profile, whose address has no connection */
-  readonly perProfile?: boolean;
-  /** true: there is one panel, which names no subject and opens beside the active text editor */
-  readonly perWindow?: boolean;
+  /**
+   * What has a panel of its own. By default, each connection does. The address of a profile's panel has no connection.
+   * The only panel of a window names no subject, and opens beside the active text editor.
+   */
+  readonly onePer?: "address" | "profile" | "window";
   /** The IDs of the profiles that a panel of the whole window shows. Any other panel shows that of its address. */
   listProfiles?(): readonly string[];
   /** Whether a live search at this address burdens the server, so that showing or restoring its tab must not start it. */

@@ -109,8 +109,8 @@ export class Panels<S> implements Disposable {
   }
 
   private rootOf({ profile, connection, path }: Address): Address {
-    const { perAddress, perProfile } = this.kind;
-    return { profile, connection: perProfile ? "" : connection, path: perAddress ? path : [] };
+    const { onePer } = this.kind;
+    return { profile, connection: onePer === "profile" ? "" : connection, path: onePer === "address" ? path : [] };
   }
 
   private create(root: Address, wanted: InitialChoices, preserveFocus: boolean, isPreview = false): OpenPanel<S> {
@@ -125,7 +125,7 @@ export class Panels<S> implements Disposable {
       this.viewType,
       this.title(root, wanted),
       {
-        viewColumn: this.kind.perWindow && window.activeTextEditor ? ViewColumn.Beside : chooseColumn(),
+        viewColumn: this.kind.onePer === "window" && window.activeTextEditor ? ViewColumn.Beside : chooseColumn(),
         preserveFocus,
       },
       // A preview stays loaded behind a document, since loading takes longer than all the rest of a click.
@@ -149,7 +149,7 @@ export class Panels<S> implements Disposable {
     // The tab may be from a time with another number of profiles.
     const subjects = [this.subject(root), this.subject(root, this.namesProfile)];
     const hasSubject = (title: string) =>
-      this.kind.perWindow || subjects.includes(title.split(": ").slice(1).join(": "));
+      this.kind.onePer === "window" || subjects.includes(title.split(": ").slice(1).join(": "));
     if ([...this.open.values()].some(({ tab }) => hasSubject(tab.panel.title))) return [];
     if (this.preview) {
       const titles = TITLE_CHOICES.flatMap((choices) => [this.title(root, choices), this.title(root, choices, true)]);
@@ -201,7 +201,7 @@ export class Panels<S> implements Disposable {
   restore(webview: WebviewPanel, state: unknown): void {
     const choices = keptChoices(state);
     const connection = choices?.panel === undefined ? undefined : parseAddress(choices.panel);
-    const isSubject = connection && (this.kind.perAddress || connection.path.length === 0);
+    const isSubject = connection && (this.kind.onePer === "address" || connection.path.length === 0);
     const isPreview = wasPreview(state) && this.preview?.isEnabled === true;
     if (!isSubject || this.open.has(formatAddress(connection)) || (isPreview && this.preview?.tab)) webview.dispose();
     else this.take(this.createTab(webview, isPreview), connection, choices);
@@ -266,7 +266,7 @@ export class Panels<S> implements Disposable {
   }
 
   private title(connection: Address, choices: InitialChoices, withProfile = this.namesProfile): string {
-    if (this.kind.perWindow) return localize(this.kind.title);
+    if (this.kind.onePer === "window") return localize(this.kind.title);
     const kind = localize(this.kind.titleAt?.(connection, choices) ?? this.kind.title);
     return [kind, this.subject(connection, withProfile)].filter(Boolean).join(": ");
   }

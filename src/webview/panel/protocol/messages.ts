@@ -111,14 +111,18 @@ export interface Frame {
   readonly views?: readonly { readonly id: string; readonly label: string }[];
   /** The lengths of the past that the page can show, and the one that it shows. */
   readonly periods?: { readonly offered: Frame["intervals"]; readonly selected: number };
-  /** true: the table has a few long rows, so the details are always below it and take the remaining height */
-  readonly hasFewRows?: boolean;
-  /** True: the details matter as much as the table, so they get half of the page, and more beside a few rows. */
-  readonly hasLongDetails?: boolean;
-  /** true: it reads everything once, and not at intervals */
-  readonly readsOnce?: boolean;
-  /** True: polling does not change this tab, so it has no controls for that. */
-  readonly withoutPolling?: boolean;
+  /**
+   * How the table and the details share the page.
+   * - `fewRows`: the table has a few long rows, so the details are always below it and take the remaining height.
+   * - `longDetails`: the details matter as much as the table, so they get half of the page, and more beside a few rows.
+   */
+  readonly layout?: "fewRows" | "longDetails";
+  /**
+   * How the rows are updated. By default, the page polls at the chosen interval.
+   * - `onRequest`: it reads everything once, and again after a Refresh.
+   * - `pushed`: polling does not change this tab, so it has no controls for that.
+   */
+  readonly updates?: "onRequest" | "pushed";
   /** Present while a recording runs: the word in the header, and its tooltip. */
   readonly recording?: { readonly label: string; readonly title: string };
   /** A button below the message of an empty table. It sends "action" with an empty row ID. */

@@ -58,6 +58,6 @@ describe("Kafka's login fields", () => {
 
   it("keep the brokers' name exceptions and client certificate from the token server", () => {
     const values = { ...oauth(), ca: "ca", trustStore: "store", keyStore: "k", serverName: "b", verifyHostname: false };
-    assert.deepEqual(tokenServer(values)?.tls, { ca: "ca", trustStore: "store", keepsMachineTrust: true });
+    assert.deepEqual(tokenServer(values)?.tls, { ca: "ca", trustStore: "store", alsoTrusts: "machine" as const });
   });
 });

@@ -117,7 +117,7 @@ function* describeWrites({ router, file }: PlannedImport): Generator<Text> {
       yield plural(countUnsent(lanes), "Sends 1 record to {1}.", "Sends {0} records to {1}.", name);
   const passed = router.lanes.reduce((sum, lane) => sum + lane.passed, 0);
   if (passed) yield plural(passed, "Skips 1 record that was sent before.", "Skips {0} records that were sent before.");
-  if (sendAgain?.asFirstAttempt) yield text("Retry and error headers are removed.");
+  if (sendAgain?.returnsAs === "firstAttempt") yield text("Retry and error headers are removed.");
   if (!file.isEncoded)
     yield newTimestamps
       ? text("The copies get new offsets and timestamps, and belong to no transaction.")

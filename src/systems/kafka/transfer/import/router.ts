@@ -147,7 +147,7 @@ export class Router {
   route(original: FileRecord): RoutedRecord {
     const { topic, lanes, keyRule, schemas } = this.destinations.get(this.chooseTopic(original)) as Destination;
     const translated = schemas.get(original.topic)?.translate(original) ?? original;
-    const record = this.options.sendAgain?.asFirstAttempt ? removeFailureHeaders(translated) : translated;
+    const record = this.options.sendAgain?.returnsAs === "firstAttempt" ? removeFailureHeaders(translated) : translated;
     let by: RoutedRecord["by"] = "user";
     let { partition } = this.target;
     if (partition === undefined && record.key === original.key) {
@@ -177,7 +177,7 @@ export class Router {
   }
 
   private chooseTopic(record: FileRecord): string {
-    const isReturned = this.options.sendAgain?.toOriginalTopic;
+    const isReturned = this.options.sendAgain?.returnsAs !== undefined;
     const topic = isReturned ? readOrigin(record).topic : (this.target.topic ?? record.topic);
     if (topic) return topic;
     if (!isReturned) throw this.refuse(record, needsTopic().what);

@@ -20,7 +20,7 @@ export function buildSummary({ topic, extent, failures, isGapless, sizes, retent
   return {
     facts: [
       records === undefined
-        ? { text: text("Number of records unknown"), note: failure?.what ?? problem?.text, isMissing: true }
+        ? { text: text("Number of records unknown"), note: failure?.what ?? problem?.text, isTrouble: true }
         : describeRecords(records, isGapless),
       ...(bytes.value === undefined ? [] : [{ text: text("{0}", bytes.text), note: SIZE_HELP }]),
       ...describeRetention(retention),

@@ -56,7 +56,7 @@ export function buildFrame(state: ShownState, write: TableWriter): Omit<FramePar
   const action = (id: string, label: Text, icon: string) => ({ id, label: write.say(label), icon });
   return {
     filtering: "group",
-    readsOnce: true,
+    updates: "onRequest",
     columns: [
       column("name", text("Name"), { grow: 4, minWidth: 200, essential: true, isName: true }),
       column("preview", text("Difference"), { grow: 8, minWidth: 100, essential: true }),

@@ -83,7 +83,7 @@ const NEVER = new AbortController().signal;
 export class ChangesPanel<M extends ShownMark> implements PanelKind<MarkState<M>> {
   readonly id = "changes";
   readonly title = text("Changes");
-  readonly perWindow = true;
+  readonly onePer = "window";
   private readonly changed = new Listeners();
   private readonly previews = new WeakMap<Change, Text>();
   private view?: ReportView;

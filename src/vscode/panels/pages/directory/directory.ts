@@ -63,7 +63,7 @@ function createPage(
   return {
     id: feature.id,
     title: text("Directory"),
-    perAddress: true,
+    onePer: "address",
     subscribe(directory, { listener }) {
       const key = formatAddress(directory);
       const start = { wantsSizes: sizes.take(directory), ...starts.get(key) };
@@ -105,7 +105,11 @@ function createPage(
       }));
       const buttons = offers.filter(({ hasLabel }) => hasLabel);
       const menu = offers.filter(({ hasLabel }) => !hasLabel);
-      return { ...frame, readsOnce: true, heading: { ...writeHeading(reader, directory, snapshot), buttons, menu } };
+      return {
+        ...frame,
+        updates: "onRequest",
+        heading: { ...writeHeading(reader, directory, snapshot), buttons, menu },
+      };
     },
     async act(action, row, directory, snapshot) {
       const address = child(directory, ...row.split("/"));

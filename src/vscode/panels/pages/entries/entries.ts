@@ -104,7 +104,7 @@ function entriesPanel(context: FeatureContext, open: OpenPages, form: PreferredF
   return {
     id: feature.id,
     title: text("Key"),
-    perAddress: true,
+    onePer: "address",
     gone: GONE,
     frame(reader, address, snapshot, choices) {
       if (!choices?.utc) localZone = reader.timeZone;

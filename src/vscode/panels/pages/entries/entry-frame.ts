@@ -91,7 +91,7 @@ export function entryFrame(
     filtering: "find" as const,
     noRows: write.say(noRowsText(snapshot)),
   };
-  if (!snapshot) return { ...frame, readsOnce: true, columns: [], actions: [] };
+  if (!snapshot) return { ...frame, updates: "onRequest", columns: [], actions: [] };
   const { type, edits, query, dropped, obstacle } = snapshot;
   const { find, goTo } = LAYOUTS[type];
   const views = LAYOUTS[type].views.filter(
@@ -119,7 +119,7 @@ export function entryFrame(
   return {
     ...frame,
     heading: { ...frame.heading, menu },
-    readsOnce: obstacle !== undefined,
+    updates: obstacle === undefined ? undefined : "onRequest",
     filterLabel: write.say(find),
     filterMode: describeMode(query, write),
     columns: withInstead(buildColumns(snapshot, write), snapshot, write),

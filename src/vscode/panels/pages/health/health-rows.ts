@@ -26,7 +26,7 @@ export function healthFrame(reader: LocaleContext, snapshot?: ProfileHealth): Fr
   );
   return {
     heading: healthHeading(write, snapshot?.connections),
-    hasFewRows: true,
+    layout: "fewRows",
     columns: [
       write.column("connection", text("Connection"), { grow: 1, minWidth: 100, essential: true, isName: true }),
       write.column("health", text("Health"), { grow: 8, minWidth: 220, priority: 2, narrow: { minWidth: 150 } }),

@@ -91,7 +91,7 @@ function healthPanel(
   return {
     id: feature.id,
     title: text("Cluster Health"),
-    perProfile: true,
+    onePer: "profile",
     gone: text("This no longer exists."),
     frame: (reader, _profile, snapshot) => healthFrame(reader, snapshot),
     subscribe: ({ profile }, options) =>

@@ -104,7 +104,7 @@ export function addListPanels<T extends { readonly address: Address }, Tab exten
   const panels: Panels<ListSnapshot<T, Tab>> = new Panels<ListSnapshot<T, Tab>>(
     {
       ...kind,
-      perAddress: true,
+      onePer: "address",
       subscribe(page, options) {
         const [connection, id] = [toConnection(page), getSubjectId(page)];
         if (id !== undefined) kind.include(connection, id);

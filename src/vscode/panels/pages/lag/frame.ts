@@ -23,7 +23,7 @@ export function lagFrame(
   const own = new Map(views.flatMap((view) => view.columns(write)).map((column) => [column.id, column]));
   return {
     heading: lagHeading(write, views, snapshot, connection),
-    hasLongDetails: true,
+    layout: "longDetails",
     periods: { offered: PERIODS.map(({ ms, label }) => ({ ms, label: write.say(label) })), selected: period.ms },
     columns: [
       write.column("group", join("name", " / "), {

@@ -66,7 +66,7 @@ function listPanel(
       const { title, create } = describe(address);
       const facts = snapshot?.facts?.map((fact) => write.fact(fact.text)) ?? [];
       const primary = create && { id: "create", label: write.say(create.title) };
-      return { ...frame, readsOnce: true, heading: { name: write.say(title), icon: "table", facts, primary } };
+      return { ...frame, updates: "onRequest", heading: { name: write.say(title), icon: "table", facts, primary } };
     },
     subscribe(connection, { listener }) {
       const key = getKey(connection);

@@ -14,7 +14,7 @@ export function lockFrame(
   const essential = snapshot?.locks.some(({ database }) => database !== undefined);
   const write = new TableWriter(reader);
   return {
-    hasLongDetails: true,
+    layout: "longDetails",
     columns: [
       write.column("lock", text("Lock"), {
         grow: 4,

@@ -36,8 +36,8 @@ export function createRecordingTab(
       return {
         columns: listRecordingColumns(write),
         actions: [{ ...FIND, label: write.say(FIND.label) }],
-        hasLongDetails: true,
-        withoutPolling: true,
+        layout: "longDetails",
+        updates: "pushed",
         noRows: write.say(explainEmpty(recorded)),
         ...(!recorded?.isRunning && {
           emptyAction: { id: RECORD, label: write.say(text("Record Locks")), isPrimary: true },

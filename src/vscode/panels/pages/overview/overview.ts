@@ -50,7 +50,7 @@ export function activateOverview(context: FeatureContext, monitors: Monitors, tr
       ...shared,
       id: feature.id,
       title: text("Overview"),
-      perProfile: true,
+      onePer: "profile",
       ...WITHOUT_ROWS,
       frame: (reader, { profile }, snapshot) => overviewFrame(reader, profiles.byId(profile), snapshot),
       table: async (snapshot, { reader, connection }) =>

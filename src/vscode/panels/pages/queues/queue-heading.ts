@@ -24,7 +24,7 @@ export function buildQueueHeading(
   const { page, list } = snapshot ?? {};
   const toAction = (action: typeof SHOW_IN_TREE): Action => ({ ...action, label: write.say(action.label) });
   const facts = ((page ?? list)?.facts ?? []).map((fact) =>
-    write.fact(fact.text, { title: fact.note, ...((fact.isTrouble || fact.isMissing) && { tone: "warning" }) }),
+    write.fact(fact.text, { title: fact.note, ...(fact.isTrouble && { tone: "warning" }) }),
   );
   if (queue === undefined) return { name: write.say(text("Queues")), icon: "inbox", badge: vhost, facts };
   const { publish, peek, sendBack, move, purge } = QUEUE_EDITS;

@@ -50,7 +50,7 @@ function queuePanel({ services, editor, reveal }: FeatureContext, lag: LagServic
     // The list's own segment would repeat the title.
     scopeOf: (snapshot, address) =>
       snapshot.list ? { ...address, path: address.path.slice(0, findPlace(address).vhost ? 1 : 0) } : undefined,
-    perAddress: true,
+    onePer: "address",
     startsPaused: ({ profile }) => Boolean(profiles.byId(profile)?.production) && !settings.followsServer(true),
     subscribe(address, options) {
       const edited = documents.onDidChangeFile((events) => {

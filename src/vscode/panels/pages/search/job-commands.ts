@@ -43,7 +43,7 @@ export function jobCommands(
     if (!address) return;
     // Only in a log can a key occur twice. The rows of a file have only their columns.
     const usual = onlyDuplicates && !isLog(address) ? "value" : "key";
-    const by = await askFields(title, findOffer(address)?.findsFiles ? "" : usual);
+    const by = await askFields(title, findOffer(address)?.finds === "files" ? "" : usual);
     if (by) panels.show(address, { ...FIRST_TAB, search: { ...EVERYTHING, count: { by, onlyDuplicates } } });
   }
 

@@ -76,7 +76,7 @@ export function usageFrame(
   );
   return {
     filtering: "select",
-    readsOnce: true,
+    updates: "onRequest",
     heading: {
       name: write.say(text("Key Analysis")),
       icon: "graph",

@@ -54,7 +54,7 @@ function usagePanel(
     title: inSense("list", text("Keys")),
     // The analysis of a Redis connection covers one database.
     scopeOf: ({ top }, { path }) => (path.length ? undefined : top),
-    perAddress: true,
+    onePer: "address",
     gone: text("This key is no longer in the list."),
     frame: (reader, address, snapshot, choices) => usageFrame(reader, editsAt(address), snapshot, choices),
     subscribe: (address, { listener }) => {

@@ -54,8 +54,8 @@ describe("sending records again to a real Kafka", () => {
     };
     await tools.produce(dead, [{ value: "order", headers }]);
     const records = await editor.records(dead);
-    assert.match(planned(await editor.planSend(records, { toOriginalTopic: true })), /Spring does not retry/);
-    const plan = await editor.planSend(records, { toOriginalTopic: true, asFirstAttempt: true });
+    assert.match(planned(await editor.planSend(records, { returnsAs: "unchanged" })), /Spring does not retry/);
+    const plan = await editor.planSend(records, { returnsAs: "firstAttempt" });
     assert.doesNotMatch(planned(plan), /Spring/);
     await apply(plan);
     const copies = await editor.records(topic);
@@ -63,6 +63,6 @@ describe("sending records again to a real Kafka", () => {
       copies.map((copy) => [copy.partition, copy.headers.map(({ key }) => utf8(key))]),
       [[2, ["tenant"]]],
     );
-    await assert.rejects(editor.planSend(copies, { toOriginalTopic: true }), /No header of \S+\/2@0/);
+    await assert.rejects(editor.planSend(copies, { returnsAs: "unchanged" }), /No header of \S+\/2@0/);
   });
 });

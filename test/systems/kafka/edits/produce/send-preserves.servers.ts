@@ -85,7 +85,7 @@ describe("what Send Again preserves", () => {
       { key: "k", value: "spring", headers: spring },
       { key: "k", value: "connect", headers: connect },
     ]);
-    await apply(await editor.planSend(await editor.records(dead), { toOriginalTopic: true }));
+    await apply(await editor.planSend(await editor.records(dead), { returnsAs: "unchanged" }));
     const places = (await client.consume(topic)).map(({ partition, value }) => `${partition} ${value}`);
     assert.deepEqual(places.sort(), ["4 spring", "5 connect"]);
   });

@@ -79,12 +79,12 @@ async function askTarget(title: string): Promise<SendTarget | undefined> {
     {
       label: l10n.t("To the original topic"),
       detail: l10n.t("For dead letters: the topic is read from a header."),
-      to: { toOriginalTopic: true },
+      to: { returnsAs: "unchanged" },
     },
     {
       label: l10n.t("To the original topic, as a first attempt"),
       detail: l10n.t("Removes retry and error headers, so that Spring retries the records again."),
-      to: { toOriginalTopic: true, asFirstAttempt: true },
+      to: { returnsAs: "firstAttempt" },
     },
     { label: l10n.t("To another topic…") },
   ];

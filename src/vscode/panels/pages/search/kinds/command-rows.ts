@@ -29,7 +29,7 @@ export function commandFrame(reader: LocaleContext, snapshot: PlacesSnapshot | u
   const isLive = snapshot?.places.some(({ live, failure }) => live && !failure);
   return {
     filtering: "search",
-    readsOnce: true,
+    updates: "onRequest",
     filterLabel: write.say(text("Search Commands, Keys and Arguments")),
     search: { withoutRange: true, profiler: { summary: write.say(text("Summary")), by: SUMMARY_FIELDS } },
     columns: [

@@ -15,7 +15,7 @@ export function listPageFacts(
   if (!snapshot?.page || !summary) return [];
   const { isFollowing } = snapshot.page;
   const facts = summary.facts.map((fact) =>
-    write.fact(fact.text, { title: fact.note, ...(fact.isMissing && { tone: "warning" }) }),
+    write.fact(fact.text, { title: fact.note, ...(fact.isTrouble && { tone: "warning" }) }),
   );
   const { rate, written, takenAt } = summary;
   return [

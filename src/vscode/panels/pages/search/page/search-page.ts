@@ -43,7 +43,7 @@ export function createSearchPage(findKind: FindKind, host: PageHost): TabbedKind
         ? findSearchOffer(host.sessions, address)?.titleAt?.(address, search.live)
         : undefined;
     },
-    perAddress: true,
+    onePer: "address",
     needsRequest: (address) => findKind(address).needsRequest === true,
     listTabs,
     subscribe(address, options) {
@@ -74,7 +74,7 @@ export function createSearchPage(findKind: FindKind, host: PageHost): TabbedKind
       const isSearch = frame.filtering === "search";
       if (!tabs || (isSearch && !isOnlyPlace(address, choices?.search))) return { ...frame, heading };
       const facts = listPageFacts(new TableWriter(reader), kind, snapshot);
-      return { ...frame, tabs, heading: { ...heading, facts }, ...(!isSearch && { readsOnce: true }) };
+      return { ...frame, tabs, heading: { ...heading, facts }, ...(!isSearch && { updates: "onRequest" }) };
     },
     act(action, row, address, snapshot, reader) {
       const { primary, edits = [] } = findPlaceOffer(host.sessions, address) ?? {};

@@ -64,7 +64,7 @@ export function searchFrame(
   const markWidth = snapshot?.hits.some(({ file }) => file) ? 30 : 0;
   return {
     filtering: "search",
-    readsOnce: true,
+    updates: "onRequest",
     columns: [
       write.column("time", text("Time"), {
         grow: 0,
