@@ -24,7 +24,8 @@ export function listPageActions(
 ): ItemAction[] {
   const matches = (pattern: string) => new RegExp(pattern).test(contextValue);
   const crowded = Object.entries(CROWDED).flatMap(([row, verbs]) => (matches(`^${row}`) ? verbs : []));
-  const rare = new Set([...RARE, ...COPIES, ...crowded]);
+  // A click on the row already shows more than its document does.
+  const rare = new Set(["open", ...RARE, ...COPIES, ...crowded]);
   return ROW_ACTIONS.filter((action) => action.group && (action.system ?? system.id) === system.id)
     .filter((action) => matches(buildRowPattern(action)))
     .sort(compareGroups)

@@ -36,8 +36,9 @@ export function Details({ sash, row, message, itemActions, onClose, onAction }: 
   const labelled = offered.filter(({ hasLabel }) => hasLabel);
   const plain = offered.filter(({ hasLabel }) => !hasLabel);
   const shared = itemActions.filter(({ id }) => !offered.some((own) => own.id === id));
-  // The page's main action comes first, and then the daily verbs.
-  const icons = [...plain.slice(0, 1), ...shared, ...plain.slice(1)]
+  // Copy Value follows Open. The edits get an icon only if the page's own actions leave room.
+  const reads = plain[0]?.isDefault ? shared.filter(({ isEdit }) => !isEdit) : [];
+  const icons = [...new Set([...plain.slice(0, 1), ...reads, ...plain, ...shared])]
     .filter(({ icon }) => hasIcon(icon))
     .slice(0, MAX_ICONS);
   const others = [

@@ -119,9 +119,9 @@ const OWN_ACTIONS = [
   "findInWorkspace",
 ];
 
-/** The key of a held lock. A lock on other masters, or on several, is not the key that the tree shows under its name. */
+/** The key of a lock. A lock on other masters, or on several, is not the key that the tree shows under its name. */
 function findItem(service: LockService, connection: Address, lock: LockStatus | undefined): PageItem | undefined {
-  if (!lock?.holders.length || lock.quorum) return undefined;
+  if (!lock || lock.quorum) return undefined;
   const address = service.source(connection)?.address(lock.name, lock.database);
   return address && service.lockAt(address)?.id === lock.id ? { address, omits: OWN_ACTIONS } : undefined;
 }
