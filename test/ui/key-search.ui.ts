@@ -64,6 +64,13 @@ describe("a search of keys that others mention", () => {
     await panel.has("the keys of the prefix", (rows) => rows.length === 8);
   });
 
+  it("opens the page of a hash that a text has found", async () => {
+    await panel.search("settings");
+    await panel.has("the hash", (rows) => rows.length === 1);
+    await panel.frame.locator(".list tbody").getByText("hash", { exact: true }).dblclick();
+    await workbench.page.locator(".tab.active", { hasText: "Key: app:settings" }).waitFor();
+  });
+
   it("deletes the matches by name, and then asks about those that are left", async () => {
     await panel.search("cache:");
     await panel.button("Delete 8 Keys…").click();

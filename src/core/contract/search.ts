@@ -90,9 +90,10 @@ export interface SearchRequest {
   readonly table?: { readonly sort?: FieldSort };
   /**
    * Set by the page of a database or key prefix. Each hit then has the `KEY_FACTS` that are known, and its value unless it
-   * is `unread`. With `sharesScan`, the names may be those that the tree has scanned.
+   * is `unread`. With `sharesScan`, the names may be those that the tree has scanned. With `isBrowsed`, only the first
+   * pages are wanted, so they have the tree's order however many keys there are.
    */
-  readonly keyTable?: { readonly sharesScan: boolean };
+  readonly keyTable?: { readonly sharesScan: boolean; readonly isBrowsed?: boolean };
 }
 
 export interface FieldSort {

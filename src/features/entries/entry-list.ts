@@ -12,7 +12,7 @@ import { checkQueryLength } from "../../core/input/query-length";
 import { type Text, text } from "../../core/text";
 import { compileFilter } from "../search/filter";
 import type { MonitorState, Subscription } from "../subscription";
-import { type ListedEntry, RowIdentities } from "./row-identities";
+import { type EditedRow, type ListedEntry, RowIdentities } from "./row-identities";
 
 export interface EntryQuery extends Omit<EntryRequest, "cursor" | "filter"> {
   /** Present if `find` is a condition. Its times are in this zone. */
@@ -125,7 +125,7 @@ export class EntryList implements Subscription<EntriesSnapshot> {
   }
 
   /** @param edited an entry that the user has just changed, which keeps its row */
-  refresh(edited?: ListedEntry): void {
+  refresh(edited?: EditedRow): void {
     if (edited) this.identities.keep(edited);
     this.prepareReread();
     this.restart(this.rows, this.wanted, this.shownFrom);

@@ -33,7 +33,7 @@ export function compareNaturally(one: Uint8Array, other: Uint8Array): number {
   return one.length - i - (other.length - j) || compareBytes(one, other);
 }
 
-const comparePositions = (one: TreePosition, other: TreePosition): number =>
+export const comparePositions = (one: TreePosition, other: TreePosition): number =>
   one.rank - other.rank || compareNaturally(one.name, other.name);
 
 /** Number of rows after which the generator yields. */

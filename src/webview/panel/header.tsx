@@ -126,18 +126,19 @@ function StatusLine({ state: { status, taken, choices }, frame }: PanelProps) {
 /** The buttons in the header that keep a search current: Live, and beside it Notify on Match or Refresh Now. */
 function LiveSwitch({ model, state, frame }: PanelProps) {
   const { words, search: { profiler, withoutLive } = {} } = frame;
-  const { search = EVERYTHING, notifies = false } = state.choices;
+  const { search = EVERYTHING, notifies = false, paused } = state.choices;
   const { live, count } = search;
+  const isFollowing = live && !paused;
   return (
     <>
       {(count && !profiler) || (withoutLive && !live) ? null : (
         <button
           type="button"
           class="text-button"
-          aria-pressed={live}
-          onClick={() => model.search({ ...search, live: !live })}
+          aria-pressed={isFollowing}
+          onClick={() => (live && paused ? model.choose({ paused: false }) : model.search({ ...search, live: !live }))}
         >
-          <Icon name={live ? "live" : "play"} />
+          <Icon name={isFollowing ? "live" : "play"} />
           {words.live}
         </button>
       )}

@@ -1,12 +1,14 @@
 // Lists the keys of a table whose conditions need no value. A click starts it, so unlike a walk, it shares a large scan
 // with the tree, and pauses at the tree's scan limit.
+
 import { child } from "../../../core/address";
 import type { Gap } from "../../../core/contract/coverage";
 import type { SearchHit, SearchRequest, SearchStep } from "../../../core/contract/search";
 import { coverageOf, gap, IN_PROGRESS, pendingGap, searchStatus } from "../../../core/coverage";
+import { inSlices } from "../../../core/deadline";
 import { hasCode, isFailure } from "../../../core/failure";
 import { text, time } from "../../../core/text";
-import { countBelow, namesAfter } from "../../kit/names/level";
+import { countBelow, namesAfter, namesAfterInTree } from "../../kit/names/level";
 import { countText, LONG_NAME } from "../../kit/names/name-tree";
 import { NamedItem, UNREAD_CONTENT } from "../../kit/search/items";
 import { LONG_NAMES } from "../../kit/search/walk";
@@ -20,6 +22,8 @@ export type KeyFolder = Extract<RedisTarget, { kind: "database" | "namespace" }>
 const MAX_RESCANNED = 20_000;
 /** The names that one step tests. */
 const MAX_TESTED = 2_000;
+/** More names are tested in the order of their bytes, since the tree's order costs each step a pass over all of them. */
+const MAX_IN_TREE_ORDER = 20_000;
 
 const UNTESTED = text("The condition could not be tested on them. Check the user's permissions.");
 
@@ -31,6 +35,8 @@ interface Position {
   readonly scans?: boolean;
   /** The last name that was tested, in hex. */
   readonly after?: string;
+  /** Whether `after` is a position in the order of the tree, instead of that of the bytes. */
+  readonly inTreeOrder?: boolean;
   /** True: names up to `after` may have been unknown when they were due. */
   readonly hadGaps?: boolean;
   readonly tested?: number;
@@ -70,7 +76,11 @@ export async function listKeys(
   const start: Position = position.hadGaps && !gaps.length ? { begun } : position;
   let { after, tested = 0, untested = 0, long = 0 } = start;
   const from = after === undefined ? undefined : Buffer.from(after, "hex");
-  const names = namesAfter(view.names, prefix, from, MAX_TESTED).toArray();
+  const known = countBelow(view.names, prefix);
+  const { inTreeOrder = keyTable?.isBrowsed || known <= MAX_IN_TREE_ORDER } = start;
+  const names = inTreeOrder
+    ? await inSlices(namesAfterInTree(view.names, prefix, from, MAX_TESTED), signal)
+    : namesAfter(view.names, prefix, from, MAX_TESTED).toArray();
   const allFacts =
     filter.readsKeyFacts && names[0]
       ? await readFacts?.(names, child(database, names[0]), signal, filter.readsKeySize)
@@ -96,7 +106,7 @@ export async function listKeys(
 
   const hasMore = records < names.length || names.length === MAX_TESTED;
   const next: Position | undefined = hasMore
-    ? { begun, after, tested, untested, long, hadGaps: gaps.length > 0 }
+    ? { begun, after, inTreeOrder, tested, untested, long, hadGaps: gaps.length > 0 }
     : pending && { begun, scans: true };
   const skipped = (keys: number, why: Gap["why"]) => (keys ? gap(why, { count: keys, unit: "keys" }) : undefined);
   const coverage = coverageOf(
@@ -106,7 +116,7 @@ export async function listKeys(
     skipped(untested, UNTESTED),
     skipped(long, LONG_NAMES.why),
   );
-  const total = countText({ keys: countBelow(view.names, prefix), isLowerBound: gaps.length > 0 });
+  const total = countText({ keys: known, isLowerBound: gaps.length > 0 });
   const { listedAt = begun } = tree.keyspaces.peek(db) ?? {};
   return {
     hits,

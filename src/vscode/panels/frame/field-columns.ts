@@ -1,6 +1,7 @@
 // Turns the fields that values share into columns: those of records, list elements, stream entries and job arguments.
 import { clip, shown } from "../../../core/bytes";
 import { countBy, getOrCreate } from "../../../core/collections/group-by";
+import { same } from "../../../core/collections/same";
 import { Decimal, type Decoded, hasOnlyNames } from "../../../core/values/decoded";
 import { decodedLine } from "../../../core/values/decoded-json";
 import { withIsoDates } from "../../../core/values/extended-dates";
@@ -42,10 +43,19 @@ export function listFields(value: Decoded | undefined, prefix = ""): RowFields {
   return fields;
 }
 
-/** The field columns of one panel. Once chosen, they keep their order and alignment, so that new rows do not move them. */
+/** The field columns of one panel. Within one search, they keep their order and alignment, so that new rows do not move them. */
 export class FieldColumns {
   private automatic: readonly string[] = [];
   private readonly columns = new Map<string, Column>();
+  private query: unknown;
+  private isOutdated = false;
+
+  /** Lets the first values of another query choose the columns again. The old ones stay until it has any. */
+  follow(query: unknown): this {
+    this.isOutdated ||= !same(query, this.query);
+    this.query = query;
+    return this;
+  }
 
   /**
    * @param chosen the user's choice; undefined: the fields that at least half of the values have
@@ -54,7 +64,12 @@ export class FieldColumns {
   select(rows: readonly RowFields[], chosen: readonly string[] | undefined, prefix = ""): Fields {
     const samples = rows.slice(0, SAMPLES);
     const counts = countBy(samples, (fields) => [...fields.keys()]);
-    // Columns that no row has any longer, as after another search, would show nothing.
+    if (this.isOutdated && rows.length > 0) {
+      this.isOutdated = false;
+      this.automatic = [];
+      this.columns.clear();
+    }
+    // Columns that no row has any longer would show nothing.
     if (rows.length > 0 && !rows.some((fields) => this.automatic.some((name) => fields.has(name)))) {
       const shared = [...counts].filter(([, count]) => count * 2 >= samples.length);
       this.automatic = shared.slice(0, MAX_AUTOMATIC).map(([name]) => name);

@@ -95,6 +95,24 @@ describe("the page of a collection", () => {
     );
   });
 
+  it("keeps the row of an edited element after a poll or a shift, but gives it to no neighbor", async () => {
+    await client.rpush("k", "a", "b", "c");
+    const { tick, page, shown } = await open();
+    const { entries } = shown();
+    const [first, row = "", last] = entries.map(({ rowId }) => rowId);
+    async function reportEdit() {
+      await tick();
+      page.list.refresh({ row, entries });
+      return (await tick()).entries.map(({ rowId }) => rowId);
+    }
+    await client.lset("k", 1, "B");
+    assert.deepEqual(await reportEdit(), [first, row, last]);
+    await client.multi().lset("k", 1, "BB").lpush("k", "y", "x").exec();
+    assert.deepEqual((await reportEdit()).slice(2), [first, row, last]);
+    await client.lrem("k", 1, "BB");
+    assert.ok(!(await reportEdit()).includes(row));
+  });
+
   it("says that the key is gone, and shows it when it returns", async () => {
     await client.rpush("k", "job");
     const { tick, page } = await open();

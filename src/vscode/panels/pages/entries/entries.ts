@@ -40,6 +40,8 @@ interface OpenPage {
   readonly address: Address;
   readonly entries: FollowedEntries;
   readonly history: EditHistory;
+  /** The row of the last edit of a cell, which Undo changes again. */
+  editedRow?: string;
   /** Switches between reading the text in the box as a condition and finding it as it is. */
   switchMode(): void;
 }
@@ -155,8 +157,9 @@ function entriesPanel(context: FeatureContext, open: OpenPages, form: PreferredF
       const outcome = await saveCell(edit, snapshot, (...submitted) => editor.submitCell(...submitted));
       if (!outcome) return false;
       const page = open.get(formatAddress(address));
+      if (page) page.editedRow = edit.row;
       page?.history.add(outcome);
-      page?.entries.list.refresh(snapshot.entries.find(({ rowId }) => rowId === edit.row));
+      page?.entries.list.refresh({ row: edit.row, entries: snapshot.entries });
       return true;
     },
     async add(values, address, { edits: { add } }) {
@@ -193,7 +196,7 @@ function entriesPanel(context: FeatureContext, open: OpenPages, form: PreferredF
       else if (action === "change" && snapshot && entry) await changeEntry(address, snapshot, entry);
       else if (action === "delete" && remove && entry) await submit(address, remove, [entry.target()]);
       else if (action === "open" && entry) await openEntry(entry);
-      else if (action === "undo") await page?.history.undo((undo) => editor.undo(address, undo)).finally(redraw);
+      else if (action === "undo" && page) await undoLast(page, snapshot?.entries ?? []);
       else if (action === "askAgain") await setConfirmsCellEdits(true).then(redraw);
       else if (action === "document" && snapshot)
         await Promise.all([form.remember(snapshot.type, "json"), openCurrent(address)]);
@@ -212,6 +215,16 @@ function entriesPanel(context: FeatureContext, open: OpenPages, form: PreferredF
     },
   };
 
+  async function undoLast(page: OpenPage, entries: readonly ListedEntry[]): Promise<void> {
+    await page.history
+      .undo(async (undo) => {
+        const outcome = await editor.undo(page.address, undo);
+        if (outcome && page.editedRow) page.entries.list.refresh({ row: page.editedRow, entries });
+        return outcome;
+      })
+      .finally(redraw);
+  }
+
   /** Runs an edit with its usual confirmation and report. Ctrl+Z in the page of `key` then takes it back, if anything can. */
   async function submit(key: Address, edit: Edit, targets: readonly Address[], answers?: Answers): Promise<boolean> {
     const outcome = await editor.submit(edit, targets, answers);
@@ -227,7 +240,7 @@ function entriesPanel(context: FeatureContext, open: OpenPages, form: PreferredF
     } = snapshot;
     const replace = async () => {
       if (change && (await submit(key, change, [entry.target()])))
-        open.get(formatAddress(key))?.entries.list.refresh(entry);
+        open.get(formatAddress(key))?.entries.list.refresh({ row: entry.rowId, entries: snapshot.entries });
     };
     if (findEditable(type, entry, new Map(), getChangedColumn(type))) return replace();
     const why = explainUnsaved(entry, settings.previewSize());

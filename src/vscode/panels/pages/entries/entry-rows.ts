@@ -30,7 +30,8 @@ export async function entryTable(snapshot: EntriesSnapshot, view: RowView): Prom
   const values = parsed.map(([, own]) => own);
   // Most hashes are one record, whose few JSON values have nothing in common.
   const isRecord = type === "hash" && !snapshot.query.find && !haveCommonField(values);
-  const selected = isRecord ? undefined : (view.fieldColumns ?? new FieldColumns()).select(values, view.choices.fields);
+  const memory = (view.fieldColumns ?? new FieldColumns()).follow(snapshot.query.find);
+  const selected = isRecord ? undefined : memory.select(values, view.choices.fields);
   const fields = selected?.offered.length
     ? { ...selected, columns: withInstead(selected.columns, snapshot, write) }
     : undefined;

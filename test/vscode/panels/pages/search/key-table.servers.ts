@@ -93,6 +93,19 @@ describe("the table of a key prefix", () => {
   const fill = (prefix: string, length: number) =>
     client.mset(Array.from({ length }, (_, at) => [`${prefix}${at}`, "x"]).flat());
 
+  for (const length of [2_500, 21_000])
+    it(`lists the first of ${length} keys in the order of the tree, and misses no match`, async () => {
+      const names = Array.from({ length }, (_, at) => `bike:${at + 1}`);
+      await client.mset(names.flatMap((name) => [name, "x"]));
+      const { search } = await open();
+      assert.deepEqual(column(await search(), "key"), names.slice(0, 200));
+      const matches = await search({ text: "bike:*00", isPattern: true });
+      assert.deepEqual(
+        column(matches, "key"),
+        names.filter((name) => name.endsWith("00")),
+      );
+    });
+
   it("has types, times to live and sizes without touching a key, and fields once that is allowed", async () => {
     const [page, uses] = [await open(), await countUses()];
     assert.ok((await allRows(page.session, database(0))).find(({ label }) => label === "bike:")?.opens === "search");

@@ -259,6 +259,16 @@ describe("the field columns of a search", () => {
     assert.deepEqual((await show([WIDE, WIDE, WIDE, ORDER])).labels, labels);
   });
 
+  it("follow the result of another search, unless the user has chosen them", async () => {
+    const findOwner = async (show: ReturnType<typeof open>) => {
+      await show(['{"id":1,"species":"cat"}'], { text: "pet", matchCase: false });
+      await show([], { text: "owner", matchCase: false });
+      return (await show(['{"id":7,"city":"Oslo"}'], { text: "owner", matchCase: false })).labels;
+    };
+    assert.deepEqual(await findOwner(open()), ["id", "city"]);
+    assert.deepEqual(await findOwner(open({ fields: ["value.species"] })), ["species"]);
+  });
+
   it("are those of a stored search, also through a list, before those that were chosen for the topic", async () => {
     const fields = ["value.total"];
     assert.deepEqual((await open({ fields })([ORDER])).labels, ["total"]);

@@ -2,10 +2,12 @@
 import type { Address } from "../../../../../core/address";
 import type { SearchHit } from "../../../../../core/contract/search";
 import { text } from "../../../../../core/text";
+import { comparePositions } from "../../../../../systems/kit/tree-order";
 import { cellText } from "../../../../../webview/panel/lines";
 import type { Cell, Column, Fields, Row } from "../../../../../webview/panel/protocol/table";
 import type { RowView, Table } from "../../../frame/kind";
 import { TableWriter } from "../../../frame/table-writer";
+import { compileNameMatch } from "../actions/match-actions";
 import type { PlacesSnapshot } from "../reading/snapshot";
 import { describeKey } from "../rows/hit-keys";
 import { searchTable } from "../rows/hit-rows";
@@ -24,7 +26,8 @@ export async function writeKeyRows(
   formatPath: (address: Address) => string,
 ): Promise<Table> {
   const write = new TableWriter(view.reader);
-  const table = await searchTable(snapshot, view, formatPath, (hit) => ({ place: "", ...buildKeyCells(hit, write) }));
+  const sorted = { ...snapshot, hits: sortLikeTree(snapshot) };
+  const table = await searchTable(sorted, view, formatPath, (hit) => ({ place: "", ...buildKeyCells(hit, write) }));
   const { fields, rows, search } = table;
   // A search that has paused before the values asks the same question itself.
   const offersValues = snapshot.hits.some(({ unread }) => unread === "trace") && !snapshot.places[0]?.asksAboutTrace;
@@ -37,6 +40,16 @@ export async function writeKeyRows(
       ...(offersValues && { unreadValues: write.say(text("Reading values resets their idle time on this server.")) }),
     },
   };
+}
+
+/** The keys that have a searched text in their name come before those that only mention it. */
+function sortLikeTree(snapshot: PlacesSnapshot): readonly SearchHit[] {
+  const matchesName = compileNameMatch(snapshot);
+  const ranked = snapshot.hits.map((hit) => {
+    const name = hit.item.key ?? new Uint8Array();
+    return { hit, name, rank: matchesName?.(name) ? 0 : 1 };
+  });
+  return ranked.sort(comparePositions).map(({ hit }) => hit);
 }
 
 function listKeyColumns(write: TableWriter): readonly Column[] {

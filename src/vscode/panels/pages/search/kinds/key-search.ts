@@ -12,10 +12,12 @@ export class KeySearch extends PanelSearch {
   /** Sorting only the first page would not find the largest keys, so a sort loads all. */
   private isSorted = false;
 
-  protected override chooseReading({ conditions, pattern }: Query): Reading {
+  protected override chooseReading({ conditions, pattern, text, key, count }: Query, isFirst: boolean): Reading {
+    const isBrowsed = !(conditions.length || pattern || text || key || count);
     return {
       request: { keyTable: { sharesScan: false } },
-      firstRequest: { keyTable: { sharesScan: true } },
+      // Whoever searches or refreshes asks for the current names.
+      pageRequest: { keyTable: { sharesScan: isFirst, isBrowsed } },
       firstPage: this.isSorted ? MAX_HITS : conditions.length || pattern ? COUNTED_KEYS : undefined,
       // A row may lack its value or a fact, and would then meet each negated condition.
       whileLoading: "all",

@@ -103,7 +103,7 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
   }
 
   /** Called for each query that searches only the panel's own place. */
-  protected chooseReading(_query: Query): Reading {
+  protected chooseReading(_query: Query, _isFirst: boolean): Reading {
     return {};
   }
 
@@ -137,7 +137,7 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
 
   private begin(query: Query, previous: Query | undefined, before: QueryRun | undefined): void {
     checkQuery(query);
-    const reading = isOnlyPlace(this.address, query) ? this.chooseReading(query) : {};
+    const reading = isOnlyPlace(this.address, query) ? this.chooseReading(query, !previous) : {};
     const { whileLoading = "matching" } = reading;
     const togglesLive = previous && isRepeated({ ...query, live: !query.live }, previous);
     const run: QueryRun =
@@ -149,7 +149,6 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
         rules: this.rules(),
         consent: this.consent,
         loaded: togglesLive ? before : undefined,
-        isFirst: !previous,
         clock: this.options.clock,
         step: (...request) => this.step(...request),
         changed: () => this.afterStep(),

@@ -27,7 +27,6 @@ interface QueryRunParts extends Pick<RunningSearchParts, "changed" | "clock"> {
   readonly consent: TraceConsent;
   /** A run that differs only in Live, of which as many rows are loaded again. */
   readonly loaded?: QueryRun;
-  readonly isFirst: boolean;
   readonly step: Sessions["searchStep"];
   /** Called when a count has a new list of groups. */
   onListed(): void;
@@ -60,7 +59,7 @@ export class QueryRun {
         ...plan,
         filter: this.matcher.filter,
         ...reading.request,
-        ...(parts.isFirst && reading.firstRequest),
+        ...reading.pageRequest,
       };
     }
     const addresses = query.places.length

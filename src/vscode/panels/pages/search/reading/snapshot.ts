@@ -12,8 +12,8 @@ import type { CountSnapshot } from "../../../../count/groups-view";
 export interface Reading {
   /** What it adds to each request for rows, also to those of an export. */
   readonly request?: Pick<SearchRequest, "table" | "keyTable">;
-  /** Replaces `request` until the user searches or refreshes, which asks for the current data. */
-  readonly firstRequest?: Reading["request"];
+  /** Replaces `request` for the page's own rows. */
+  readonly pageRequest?: Reading["request"];
   /** The number of rows of the first page, if it is larger than usual. */
   readonly firstPage?: number;
   /** The part of the usual number of rows that it keeps. */

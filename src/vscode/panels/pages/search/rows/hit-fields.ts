@@ -55,13 +55,14 @@ export async function selectFields(
   isAutomatic: boolean,
 ): Promise<Fields> {
   const chosen = getChosenFields(choices) ?? (isAutomatic ? undefined : []);
-  const headers = chosen ? [] : selectHeaders(hits.slice(0, SAMPLES), fieldColumns);
+  const ofHeaders = getOrCreate(headerColumns, fieldColumns, () => new FieldColumns()).follow(wanted);
+  const headers = chosen ? [] : selectHeaders(hits.slice(0, SAMPLES), ofHeaders);
   const samples: RowFields[] = [];
   for (const { item } of hits.slice(0, SAMPLES)) {
     // A tombstone says nothing about the fields of the other values.
     if (item.value) samples.push(await readFields(item, chosen ?? []));
   }
-  const usual = fieldColumns.select(samples, chosen, PREFIX);
+  const usual = fieldColumns.follow(wanted).select(samples, chosen, PREFIX);
   const order = usual.columns.map(({ id }) => id.slice(FIELD.length));
   const searched =
     wanted && !chosen && samples.length > 0 && order.length > 0
@@ -84,7 +85,7 @@ export async function selectFields(
 }
 
 /** The headers that at least half of the records have as one line of text, which a stack trace or schema ID is not. */
-function selectHeaders(hits: readonly SearchHit[], panel: FieldColumns): readonly Column[] {
+function selectHeaders(hits: readonly SearchHit[], memory: FieldColumns): readonly Column[] {
   const samples = hits.map(({ item }): RowFields => {
     const fields = new Map<string, FieldValue>();
     for (const { key, value: bytes } of item.headers) {
@@ -94,7 +95,7 @@ function selectHeaders(hits: readonly SearchHit[], panel: FieldColumns): readonl
     }
     return fields;
   });
-  const { columns } = getOrCreate(headerColumns, panel, () => new FieldColumns()).select(samples, undefined);
+  const { columns } = memory.select(samples, undefined);
   const isCause = ({ id }: Column) => Number(/(error|exception.message|reason)$/i.test(id));
   return columns.toSorted((one, other) => isCause(other) - isCause(one)).slice(0, MAX_HEADERS);
 }
