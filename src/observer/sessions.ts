@@ -69,6 +69,11 @@ export class Sessions {
     return connection && findPollStop(this.state(connection));
   }
 
+  /** For the editor only: programs need `allowTrace` on every server. */
+  isTraceHarmless(address: Address, signal: AbortSignal): Promise<boolean> {
+    return this.pool.run(address, signal, async (session, inner) => (await session.isTraceHarmless?.(inner)) ?? false);
+  }
+
   /** See `SessionPool.allowRetry`. */
   allowRetry(): void {
     this.pool.allowRetry();

@@ -1,4 +1,4 @@
-// @needs redis kafka hdfs @core
+// @needs redis kafka hdfs own:redis @core
 
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
@@ -14,7 +14,7 @@ import { ask, notify } from "../../src/vscode/dialogs";
 import type { Row } from "../../src/vscode/tree/rows";
 import { eventually } from "../support/eventually";
 import { Tools } from "../systems/kafka/tools";
-import { writer } from "../systems/redis/own-server";
+import { ownServer, writer } from "../systems/redis/own-server";
 import { useProfile } from "./profiles";
 
 const buildRow = (kind: string, ...path: string[]) =>
@@ -57,13 +57,17 @@ describe("exporting, importing and copying", () => {
   const run = (id: string, ...rows: Row[]) => commands.executeCommand(`clusterObserver.redis.${id}`, rows[0], rows);
   const importFile = () => run("importItems", buildRow("redis.database", "14"));
 
-  before(async () => {
-    [source, target] = [writer(redis, 13), writer(redis, 14)];
+  async function connect(port: number): Promise<void> {
     const connections = [
-      { system: "redis", url: `redis://127.0.0.1:${redis.port}` },
+      { system: "redis", url: `redis://127.0.0.1:${port}` },
       { system: "kafka", brokers: kafka.brokers },
     ];
     await useProfile({ name: "transfer", access: "edit", connections });
+  }
+
+  before(async () => {
+    [source, target] = [writer(redis, 13), writer(redis, 14)];
+    await connect(redis.port);
   });
 
   beforeEach(async () => {
@@ -72,7 +76,7 @@ describe("exporting, importing and copying", () => {
     folder = mkdtempSync(join(tmpdir(), "transfer-"));
     file = join(folder, "keys.jsonl");
     messages = [];
-    choices = ["Read Values", "Import", "Copy"];
+    choices = ["Import", "Copy"];
     for (const name of ["showErrorMessage", "showWarningMessage", "showInformationMessage"] as const)
       mock.method(window, name, async (message: string, ...buttons: unknown[]) => {
         messages.push(message);
@@ -111,12 +115,26 @@ describe("exporting, importing and copying", () => {
     assert.deepEqual(await readTarget(), ["1", "2", null], messages.join());
   });
 
-  it("exports nothing if the trace is declined", async function () {
-    const hasNoTouch = await source.call("CLIENT", "NO-TOUCH", "OFF").catch(() => false);
-    if (hasNoTouch) this.skip(); // From Redis 7.2 on, reading leaves no trace.
-    choices = [];
-    await run("exportItems", ...selected);
-    assert.deepEqual([messages, readdirSync(folder)], [["Read values from transfer › redis?"], []]);
+  it("exports nothing if the trace is declined", async () => {
+    // Without CLIENT, no version has NO-TOUCH.
+    const cache = await ownServer([
+      "--maxmemory",
+      "1gb",
+      "--maxmemory-policy",
+      "allkeys-lru",
+      "--rename-command",
+      "CLIENT",
+      "HIDDEN",
+    ]);
+    try {
+      await connect(cache.port);
+      choices = [];
+      await run("exportItems", ...selected);
+      assert.deepEqual([messages, readdirSync(folder)], [["Read values from transfer › redis?"], []]);
+    } finally {
+      await connect(redis.port);
+      await cache.stop();
+    }
   });
 
   it("writes nothing of an export that is cut off", async () => {
@@ -128,7 +146,7 @@ describe("exporting, importing and copying", () => {
   });
 
   it("leaves no key and no file of a copy that is not confirmed", async () => {
-    choices = ["Read Values"];
+    choices = [];
     await run("copyTo", ...selected);
     assert.match(messages.at(-1) ?? "", /2 keys.*\?/);
     assert.deepEqual([await target.dbsize(), listCopies()], [0, []]);
@@ -136,7 +154,7 @@ describe("exporting, importing and copying", () => {
 
   it("asks one question about a copy that overwrites nothing", async () => {
     const pick = mock.method(window, "showQuickPick", async () => undefined);
-    choices = ["Read Values", "Replace Existing…", "Copy"];
+    choices = ["Replace Existing…", "Copy"];
     await run("copyTo", ...selected);
     assert.deepEqual(await readTarget(), ["1", "2", null], messages.join());
     const questions = messages.filter((message) => message.startsWith("Copy"));

@@ -1,27 +1,38 @@
-// @needs redis @window:redis
+// @needs redis own:redis @window:redis
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { servers } from "../../dev/servers/shared";
 import { eventually } from "../support/eventually";
+import { evictByUse } from "../systems/redis/evict-by-use";
+import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { type SharedWorkbench, useSharedWindow, WORKSPACE } from "../workbench/shared-window";
 import { SearchPanel } from "./search-panel";
 
 describe("“Always for This Connection” in a search", () => {
-  const connection = { system: "redis", url: `redis://127.0.0.1:${servers().redis.port}` };
+  let server: OwnServer;
   const settingsWith = (fields: object) => ({
-    "clusterObserver.profiles": [{ name: "team", search: ["redis/0"], connections: [{ ...connection, ...fields }] }],
+    "clusterObserver.profiles": [
+      { name: "team", search: ["redis/0"], connections: [{ system: "redis", url: server.url, ...fields }] },
+    ],
   });
   let workbench: SharedWorkbench;
 
   before(async () => {
+    server = await ownServer();
+    const client = writer(server);
+    await evictByUse(client);
+    await client.set("cart:7", "O-700099");
+    await client.quit();
     workbench = await useSharedWindow({ workspaceSettings: settingsWith({}) });
   });
 
   afterEach(screenshotOnFailure(() => workbench));
-  after(() => workbench?.close());
+  after(async () => {
+    await workbench?.close();
+    await server?.stop();
+  });
 
   async function findOrder(): Promise<void> {
     await workbench.runCommand("Cluster Observer: Find Everywhere…");

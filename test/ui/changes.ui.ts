@@ -4,10 +4,10 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Redis } from "ioredis";
-import { servers } from "../../dev/servers/shared";
 import { runInvoiceJobs } from "../../dev/shop/invoice-jobs";
 import { eventually } from "../support/eventually";
-import { writer } from "../systems/redis/own-server";
+import { evictByUse } from "../systems/redis/evict-by-use";
+import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
 import { assertAccessible } from "../workbench/accessibility";
 import { repeatUntil } from "../workbench/repeat";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
@@ -23,8 +23,8 @@ const DIFFERENCES = [
 ];
 
 describe("the Changes panel", () => {
-  const { redis } = servers();
-  const client: Redis = writer(redis, DB);
+  let redis: OwnServer;
+  let client: Redis;
   let workbench: SharedWorkbench;
   let panel: ChangesPanel;
 
@@ -38,7 +38,9 @@ describe("the Changes panel", () => {
     panel.has(expected.join(), (rows) => rows.map(([name]) => name).join() === expected.join());
 
   before(async () => {
-    await client.flushdb();
+    redis = await ownServer();
+    client = writer(redis, DB);
+    await evictByUse(client);
     await client.set("cart:1", '{"status":"NEW","items":["tea"]}', "EX", HOUR);
     await client.set("cart:2", '{"status":"NEW","items":[]}', "EX", HOUR);
     await client.set("session:1", "ada", "EX", HOUR);
@@ -53,8 +55,8 @@ describe("the Changes panel", () => {
 
   after(async () => {
     await workbench?.close();
-    await client.flushdb();
-    client.disconnect();
+    client?.disconnect();
+    await redis?.stop();
   });
 
   it("offers Mark Current State without a mark, beside the editor", async () => {

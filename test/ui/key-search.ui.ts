@@ -17,7 +17,7 @@ describe("a search of keys that others mention", () => {
   let panel: SearchPanel;
 
   before(async () => {
-    const connections = [{ system: "redis", url: `redis://127.0.0.1:${redis.port}/${DB}`, allowTrace: true }];
+    const connections = [{ system: "redis", url: `redis://127.0.0.1:${redis.port}/${DB}` }];
     const settings = { "clusterObserver.profiles": [{ name: "shop", access: "edit", connections }] };
     workbench = await useSharedWindow({ settings, viewport: { width: 1440, height: 900 } });
     panel = new SearchPanel(workbench);
@@ -65,6 +65,7 @@ describe("a search of keys that others mention", () => {
   });
 
   it("opens the page of a hash that a text has found", async () => {
+    await workbench.picture("key-table");
     await panel.search("settings");
     await panel.has("the hash", (rows) => rows.length === 1);
     await panel.frame.locator(".list tbody").getByText("hash", { exact: true }).dblclick();

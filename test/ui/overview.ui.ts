@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import type { Redis } from "ioredis";
 import { fillBullQueue } from "../support/bull-queue";
+import { evictByUse } from "../systems/redis/evict-by-use";
 import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
 import { assertAccessible } from "../workbench/accessibility";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
@@ -26,6 +27,7 @@ describe("the Overview", () => {
     await client.set("lock:payout", randomUUID());
     await client.xadd("events", "1-1", "episode", "pilot");
     await client.xgroup("CREATE", "events", GROUP, "0");
+    await evictByUse(client);
     // Checks then need consent in every version. One that lacks the command refuses this rule.
     await client.acl("SETUSER", "default", "-client|no-touch").catch(() => {});
     const profiles = [

@@ -243,9 +243,6 @@ describe("searching in the workbench", () => {
     await workbench.quickInput.answer(ORDER);
     await workbench.quickInput.says("payments");
     await workbench.quickInput.accept();
-    // This Redis would count reading as a use, so that it is not done unasked.
-    await panel.frame.getByText("Searched key names only. Searching").waitFor();
-    await panel.frame.getByRole("button", { name: "Search Values" }).click();
     const found = ["hdfs › data/shop/export/orders", "kafka › orders", "kafka › payments", "redis › db0"];
     const where = (rows: readonly (readonly string[])[]) => rows.map((row) => row[1]?.replace(/\/date=.*$/, "")).sort();
     await panel.has("the order in all places", (rows) => where(rows).join() === found.join());
@@ -278,6 +275,16 @@ describe("searching in the workbench", () => {
     await eventually("records that arrive later", arrives, (rows) => rows > 3);
     await panel.frame.getByTitle(/offsets, and \d+ written since/).waitFor();
     await panel.frame.locator("search input:focus").waitFor();
+  });
+
+  it("shows Live as off while it is paused, and resumes with a click on it", async () => {
+    const live = (pressed: boolean) => panel.frame.getByRole("button", { name: "Live", exact: true, pressed });
+    await panel.button("Pause").click();
+    await live(false).waitFor();
+    await workbench.picture("tail-paused");
+    await live(false).click();
+    await live(true).waitFor();
+    await panel.button("Pause").waitFor();
   });
 
   it("reports a match of a hidden tail, and marks invalid JSON in its row, details and document", async () => {

@@ -1,10 +1,11 @@
-// @needs redis @window:redis
+// @needs redis own:redis @window:redis
 
 import assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";
-import { servers } from "../../dev/servers/shared";
+import type { Redis } from "ioredis";
 import { eventually } from "../support/eventually";
-import { writer } from "../systems/redis/own-server";
+import { evictByUse } from "../systems/redis/evict-by-use";
+import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import type { TreeView } from "../workbench/tree-view";
@@ -16,13 +17,15 @@ const SEEN = Math.floor(Date.now() / 1_000);
 const DRIVER = { car: '{"make":"Fiat","seats":4}', home: '{"city": "Bonn", "zip": 1.0}', trips: "697" };
 
 describe("formatted and decoded values in the workbench", () => {
-  const { redis } = servers();
-  const client = writer(redis, DB);
+  let redis: OwnServer;
+  let client: Redis;
   let workbench: SharedWorkbench;
   let view: TreeView;
 
   before(async () => {
-    await client.flushdb();
+    redis = await ownServer();
+    client = writer(redis, DB);
+    await evictByUse(client);
     await client.mset({ order: ORDER, packed: gzipSync("packed text"), raw: Buffer.of(0, 1, 0xff) });
     await client.hset("driver", DRIVER);
     await client.hset("mixed", { car: DRIVER.car, note: NOTE });
@@ -48,8 +51,8 @@ describe("formatted and decoded values in the workbench", () => {
 
   after(async () => {
     await workbench?.close();
-    await client.flushdb();
-    client.disconnect();
+    client?.disconnect();
+    await redis?.stop();
   });
 
   async function open(key: string, expected: string, profile = "shop"): Promise<void> {
@@ -171,7 +174,7 @@ describe("formatted and decoded values in the workbench", () => {
       );
     // This server resets the idle time with each read, which the first profile does not allow.
     await idles("session");
-    await workbench.page.locator(".codelens-decoration:visible").getByText("Live (Leaves a Trace)").waitFor();
+    await workbench.page.locator(".codelens-decoration:visible").getByText("Live", { exact: true }).waitFor();
     await view.collapse("shop");
     await view.expand("traced", `db${DB}`);
     await open("ride", '"state": "new"', "traced");

@@ -275,8 +275,10 @@ export interface Session {
   readonly jobQueues?: JobQueueSource;
   /** who holds which locks, if the system has locks */
   readonly locks?: LockSource;
-  /** The trace that reading lag and job queues, or locks, leaves at this server. Undefined: none. */
-  describeMonitorTrace?(feature: MonitoredFeature): Text | undefined;
+  /** The trace that reading lag and job queues, or locks, leaves at this server. Undefined: none, or a harmless one. */
+  describeMonitorTrace?(feature: MonitoredFeature, signal: AbortSignal): Promise<Text | undefined>;
+  /** Whether the trace of reading values is known not to change what this server does. The editor then does not ask. */
+  isTraceHarmless?(signal: AbortSignal): Promise<boolean>;
   /** true: some of its rows are `tabular` */
   readonly hasFiles?: boolean;
   /** finds data by text, field, key and time, if the system has a search */

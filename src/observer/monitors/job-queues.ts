@@ -85,7 +85,9 @@ export class JobQueues {
 
   /** The first jobs of a state, with the trace that reading their keys leaves. */
   async readList(connection: Address, request: ListRequest<JobState>, signal: AbortSignal): Promise<RowList<Job>> {
-    const trace = await this.pool.run(connection, signal, async (session) => session.describeMonitorTrace?.("lag"));
+    const trace = await this.pool.run(connection, signal, async (session, inner) =>
+      session.describeMonitorTrace?.("lag", inner),
+    );
     return { ...(await readJobList(request, (page) => this.readJobs(connection, page, signal))), trace };
   }
 

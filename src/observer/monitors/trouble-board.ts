@@ -129,8 +129,8 @@ export class TroubleBoard {
     this.polls.set(key, poll);
     const { connection, feature, closing } = poll;
     poll.answer = await this.parts.pool
-      .run(connectionAddress(connection), closing.signal, async (session) => ({
-        trace: session.describeMonitorTrace?.(feature),
+      .run(connectionAddress(connection), closing.signal, async (session, signal) => ({
+        trace: await session.describeMonitorTrace?.(feature, signal),
       }))
       .catch((error: unknown) => ({ failure: asFailure(error) }));
     if (!closing.signal.aborted) this.update();

@@ -164,11 +164,14 @@ export class ConnectionFeed {
     this.changed();
   }
 
-  /** It sends no request. It fails only if the session has just ended, and then runs again for the next one. */
+  /** If the session has just ended, it fails, and runs again for the next one. */
   private async findTraces(): Promise<void> {
     const { signal } = this.closing;
     const traced = await this.parts.pool
-      .run(this.address, signal, async (session) => this.checks.filter((one) => session.describeMonitorTrace?.(one)))
+      .run(this.address, signal, async (session, inner) => {
+        const traces = await Promise.all(this.checks.map((one) => session.describeMonitorTrace?.(one, inner)));
+        return this.checks.filter((_, at) => traces[at]);
+      })
       .catch(() => undefined);
     if (signal.aborted || !this.isOpen) return;
     this.traced = traced;

@@ -53,6 +53,7 @@ export async function openSession(connection: Connection, context: SessionContex
     reads instanceof ReplicaReads ? undefined : locks.beforeOpening(opened, address, signal);
   const documents = new KeyDocuments(opened, reads, access, decoder);
   const commands = new RedisConsole(tree, locks, decoder);
+  const isTraceHarmless = async (signal: AbortSignal) => opened.noTouch || opened.eviction.check(signal);
 
   const session = {
     decoder,
@@ -62,9 +63,12 @@ export async function openSession(connection: Connection, context: SessionContex
     lag,
     jobQueues: new RedisJobQueues(opened, top, connection, context, decoder),
     locks,
+    // A search of replicas must not wait for their primaries, which may be down.
+    isTraceHarmless: async (signal) =>
+      reads instanceof ReplicaReads ? opened.eviction.ignoresUses : isTraceHarmless(signal),
     // The versions of a profile's lock masters are not known before they are read.
-    describeMonitorTrace: (feature) =>
-      opened.noTouch && (feature === "lag" || locks.masters.every(({ isOwn }) => isOwn))
+    describeMonitorTrace: async (feature, signal) =>
+      (feature === "lag" || locks.masters.every(({ isOwn }) => isOwn)) && (await isTraceHarmless(signal))
         ? undefined
         : describeIdleReset(0, true),
     changes: new RedisChanges(

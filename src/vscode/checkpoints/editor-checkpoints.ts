@@ -138,6 +138,7 @@ export class EditorCheckpoints {
     const allowTrace = async (place: Address, trace: Text) => {
       const answer = this.mark.allowsTrace(place);
       if (answer || (isAutomatic && answer === false)) return answer;
+      if (await observer.isTraceHarmless(place, new AbortController().signal)) return true;
       return confirm(
         l10n.t(
           "Read the values of {0} now, and at each restore?",

@@ -56,8 +56,13 @@ export class DocumentHeaders implements Disposable {
   }
 
   listFollow(uri: Uri): readonly Command[] {
-    const title = l10n.t("Live (Leaves a Trace)");
-    return this.following.needsTrace(uri) ? [{ title, command: "clusterObserver.follow", arguments: [uri] }] : [];
+    const title = `$(play) ${l10n.t("Live")}`;
+    const tooltip = l10n.t(
+      "On this server, each read marks the key as recently used, or is logged as a refused command.",
+    );
+    return this.following.needsTrace(uri)
+      ? [{ title, tooltip, command: "clusterObserver.follow", arguments: [uri] }]
+      : [];
   }
 
   /** The commands of the row's menu that change, expire and delete it. */

@@ -19,5 +19,5 @@ export async function saveAllowTrace(observer: Observer, address: Address): Prom
       : entry,
   );
   if (!observer.allowsTrace(address)) await saveProfile({ ...raw, connections }, profile.origin, String(raw.name));
-  confirmDone(l10n.t("{0} › {1} now has “allowTrace” in the settings.", profile.name, connection.name));
+  confirmDone(l10n.t("Values in {0} › {1} are now read without asking.", profile.name, connection.name));
 }

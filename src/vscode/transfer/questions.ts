@@ -24,8 +24,10 @@ export async function askAboutTrace(observer: Observer, selection: Selection): P
   if (selection.allowTrace) return selection;
   const [place] = selection.places;
   const name = formatPlace(observer, { ...place, path: [] });
-  const trace = await withStepsIfSlow(name, (_progress, signal) => findTrace(observer, place, signal));
-  if (!trace) return selection;
+  const trace = await withStepsIfSlow(name, async (_progress, signal) =>
+    (await observer.isTraceHarmless(place, signal)) ? undefined : findTrace(observer, place, signal),
+  );
+  if (!trace) return { ...selection, allowTrace: true };
   const always = l10n.t("Always for This Connection");
   const chosen = await window.showWarningMessage(
     escapeMarkup(l10n.t("Read values from {0}?", name)),

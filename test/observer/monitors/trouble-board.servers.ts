@@ -11,6 +11,7 @@ import { createPlainObserver } from "../../../src/observer/plain-host";
 import { fillBullQueue } from "../../support/bull-queue";
 import { eventually } from "../../support/eventually";
 import { NEVER } from "../../support/session";
+import { evictByUse } from "../../systems/redis/evict-by-use";
 import { type OwnServer, ownServer, writer } from "../../systems/redis/own-server";
 
 /** With these settings and an LFU policy, each access raises the frequency of a key. */
@@ -28,7 +29,7 @@ describe("the trouble of a profile", () => {
     server = await ownServer(COUNTS_USES, "trouble", program);
     redis = writer(server);
     await fillBullQueue(server.port, { failed: [{}, {}, {}, {}, {}], charge: () => assert.fail("declined") });
-    await redis.config("SET", "maxmemory-policy", "allkeys-lfu");
+    await evictByUse(redis, "allkeys-lfu");
     await redis.mset("lock:payout", randomUUID(), "lock:report", randomUUID());
     await redis.xadd("events", "1-1", "n", "1");
     await redis.xgroup("CREATE", "events", "audit", "0");

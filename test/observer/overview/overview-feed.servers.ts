@@ -12,6 +12,7 @@ import { cellText } from "../../../src/webview/panel/lines";
 import { fillBullQueue } from "../../support/bull-queue";
 import { eventually } from "../../support/eventually";
 import { NEVER, say } from "../../support/session";
+import { evictByUse } from "../../systems/redis/evict-by-use";
 import { type OwnServer, ownServer, writer } from "../../systems/redis/own-server";
 import { openOverview } from "./opened-overview";
 
@@ -46,7 +47,7 @@ describe("the Overview of a real Redis", () => {
 
   it("touches no key until the user has agreed once, and then names the lock and the job's error", async () => {
     await fillBullQueue(server.port, { failed: [{}, {}], charge: () => assert.fail("card declined") });
-    await redis.config("SET", "maxmemory-policy", "allkeys-lfu");
+    await evictByUse(redis, "allkeys-lfu");
     // This rules out CLIENT NO-TOUCH in every version.
     await redis.acl("SETUSER", "default", "-client");
     const readUses = async () => Promise.all((await redis.keys("*")).sort().map((key) => redis.object("FREQ", key)));

@@ -116,7 +116,7 @@ describe("looking at a real Redis", () => {
   it("lets the editor follow a key without a trace only if CLIENT NO-TOUCH keeps the read from counting", async () => {
     // With these settings, each access raises the frequency of a key.
     const countsUses = ["--maxmemory-policy", "allkeys-lfu", "--lfu-decay-time", "0", "--lfu-log-factor", "0"];
-    const own = await ownServer(countsUses, "valkey", await valkeyProgram());
+    const own = await ownServer([...countsUses, "--maxmemory", "1gb"], "valkey", await valkeyProgram());
     const client = writer(own);
     const read = (user: string) =>
       using(opened({ url: own.url, user }, { secrets: { password: "unused-word" } }), async (session) => {

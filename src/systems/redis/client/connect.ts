@@ -9,6 +9,7 @@ import { Client, type ClientOptions } from "./client";
 import { ClusterDeployment } from "./cluster";
 import { type Deployment, type KeyAccess, ServerNode, Standalone } from "./deployment";
 import { dialRedis } from "./dial";
+import { EvictionPolicy } from "./eviction-policy";
 import { toFailure } from "./failures";
 import { HangUps } from "./hang-ups";
 import { type Identity, identify, knowsNamesOnly, mayNoTouch, readRole } from "./identity";
@@ -143,6 +144,7 @@ export interface Opened {
   readonly noTouch: boolean;
   /** true if the server counts uses (LFU), instead of storing the time of the last one */
   readonly countsUses: boolean;
+  readonly eviction: EvictionPolicy;
   /** true if HSCAN supports NOVALUES */
   readonly namesOnly: boolean;
 }
@@ -243,16 +245,19 @@ async function openAt(
     const identity = await identify(node, location.db, signal);
     connector.noTouch = mayNoTouch(identity);
     const [touched] = connector.noTouch ? await node.batch(location.db, [["CLIENT", "NO-TOUCH", "ON"]], signal) : [];
+    const memory = identity.tells ? await readMemoryInfo(node, location.db, signal) : new Map<string, string>();
+    const deployment = identity.cluster
+      ? new ClusterDeployment(node, location, (server) => connector.node(server))
+      : new Standalone(sentinels ? "sentinel" : "standalone", node);
     return {
-      deployment: identity.cluster
-        ? new ClusterDeployment(node, location, (server) => connector.node(server))
-        : new Standalone(sentinels ? "sentinel" : "standalone", node),
+      deployment,
       node,
       identity,
       sentinels,
       home: location.db,
       noTouch: touched !== undefined && !isFailure(touched),
-      countsUses: identity.tells && (await readEvictionPolicy(node, location.db, signal)).includes("lfu"),
+      countsUses: memory.get("maxmemory_policy")?.includes("lfu") ?? false,
+      eviction: new EvictionPolicy(deployment, location.db, memory),
       namesOnly: knowsNamesOnly(identity),
     };
   } catch (error) {
@@ -286,7 +291,7 @@ export async function withMaster<T>(
   }
 }
 
-async function readEvictionPolicy(node: ServerNode, db: number, signal: AbortSignal): Promise<string> {
+async function readMemoryInfo(node: ServerNode, db: number, signal: AbortSignal): Promise<ReadonlyMap<string, string>> {
   const [memory] = await node.batch(db, [["INFO", "memory"]], signal);
-  return memory === undefined || isFailure(memory) ? "" : (infoIn(memory).get("maxmemory_policy") ?? "");
+  return memory === undefined || isFailure(memory) ? new Map() : infoIn(memory);
 }

@@ -55,7 +55,7 @@ export class KeyDocuments {
   }
 
   private async readVia(route: Route, address: Address, range: Range, signal: AbortSignal): Promise<DocumentPart> {
-    const watch = new TraceWatch(route, this.opened.noTouch);
+    const watch = new TraceWatch(route, this.opened);
     const { writable, ...documentPart } = await this.readContent(watch, address, range, signal);
     const allowed = writable && this.access === "edit" ? { ...documentPart, writable } : documentPart;
     const { rereading } = watch;

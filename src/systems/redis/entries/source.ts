@@ -78,7 +78,7 @@ export class RedisEntries implements EntrySource {
   ): Promise<EntryPage> {
     const target = requireTarget(address);
     if (target.kind !== "key") throw noCollection(address.path.join("/"));
-    const watch = new TraceWatch(route, this.opened.noTouch);
+    const watch = new TraceWatch(route, this.opened);
     const reader = new KeyReader(watch, target.db, target.key, signal);
     const type = await readType(reader);
     if (type === "none") throw keyNotFound(target.key);

@@ -1,6 +1,7 @@
 import { isFailure } from "../../../core/failure";
 import type { ByteList } from "../../kit/names/byte-list";
 import { aboutKey, type Command } from "../allowed";
+import type { Opened } from "../client/connect";
 import { ask, type KeyAccess, requireReply } from "../client/deployment";
 import { ifRefused } from "../client/refusals";
 import { bigIn, numberIn, type Reply } from "../client/replies";
@@ -81,10 +82,9 @@ export async function countByMemory(
 export class TraceWatch implements Pick<KeyAccess, "batch"> {
   private wasRefused = false;
 
-  /** @param noTouch whether reads leave the idle time of keys as it is */
   constructor(
     private readonly access: Pick<KeyAccess, "batch">,
-    private readonly noTouch: boolean,
+    private readonly server: Pick<Opened, "noTouch" | "eviction">,
   ) {}
 
   readonly batch: KeyAccess["batch"] = async (...request) => {
@@ -93,8 +93,9 @@ export class TraceWatch implements Pick<KeyAccess, "batch"> {
     return outcomes;
   };
 
-  /** The server logs each refusal, which is a trace as well. */
+  /** The server logs each refusal, which is a trace as well. An idle time counts only where it decides what is evicted. */
   get rereading(): "noTrace" | "trace" {
-    return this.noTouch && !this.wasRefused ? "noTrace" : "trace";
+    const { noTouch, eviction } = this.server;
+    return (noTouch || eviction.ignoresUses) && !this.wasRefused ? "noTrace" : "trace";
   }
 }

@@ -35,6 +35,7 @@ export class TraceQuestions {
       const key = this.toKey(place);
       const known = this.findAnswer(place);
       if (known !== undefined) return known;
+      if (await this.host.services.observer.isTraceHarmless(place, new AbortController().signal)) return true;
       const answer = getOrCreate(asked, key, () => this.ask([{ place, trace }], waits));
       return waits && (await answer) === true;
     };
@@ -47,10 +48,12 @@ export class TraceQuestions {
     const traced = new Map<string, TracedPlace>();
     const findTrace = async (place: Address): Promise<void> => {
       if (this.findAnswer(place) !== undefined) return;
-      const trace = await withDeadline(verbatim(place.connection), MAX_DELAY_MS, signal, (limited) =>
-        observer.withChanges(place, limited, async (source, inner) =>
-          source.kind === "items" ? ((await source.trace?.(place, inner)) ?? source.files?.trace) : undefined,
-        ),
+      const trace = await withDeadline(verbatim(place.connection), MAX_DELAY_MS, signal, async (limited) =>
+        (await observer.isTraceHarmless(place, limited))
+          ? undefined
+          : observer.withChanges(place, limited, async (source, inner) =>
+              source.kind === "items" ? ((await source.trace?.(place, inner)) ?? source.files?.trace) : undefined,
+            ),
       );
       if (trace) traced.set(this.toKey(place), { place, trace });
     };

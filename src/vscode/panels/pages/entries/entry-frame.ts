@@ -100,12 +100,11 @@ export function entryFrame(
   const action = (id: string, label: Text | undefined, more: Partial<Action> = {}): Action[] =>
     label ? [{ id, label: write.say(label), ...more }] : [];
   const isLater = dropped > 0 || (query.start !== undefined && !query.find);
-  const follow = obstacle === "trace" ? text("Live (Leaves a Trace)") : text("Live");
   const toolbar = [
     ...(type === "stream" ? action("showLag", text("Consumer Groups")) : []),
     ...(isLater ? action("firstRows", text("First Rows"), { icon: "arrow-up" }) : []),
     ...(obstacle && obstacle !== "stopped"
-      ? action("follow", follow, { icon: "play", title: write.say(OBSTACLES[obstacle]) })
+      ? action("follow", text("Live"), { icon: "play", title: write.say(OBSTACLES[obstacle]) })
       : []),
   ];
   const selection = buildSelection(snapshot, write);

@@ -23,6 +23,7 @@ import { replayScenario } from "../../../../core/frameworks/job-queues/replay";
 import { fillBullQueue } from "../../../../support/bull-queue";
 import { eventually } from "../../../../support/eventually";
 import { NEVER } from "../../../../support/session";
+import { evictByUse } from "../../../../systems/redis/evict-by-use";
 import { type OwnServer, ownServer, writer } from "../../../../systems/redis/own-server";
 
 const REDIS = root("dev", "redis");
@@ -185,6 +186,7 @@ describe("the pages of jobs and pending entries", () => {
     await failJobs(3);
     // This rules out CLIENT NO-TOUCH in every version.
     await redis.acl("SETUSER", "default", "-client");
+    await evictByUse(redis);
     allowsTrace = false;
     const { until, hasRows } = followJobs();
     const { list } = await hasRows(3);

@@ -150,7 +150,7 @@ describe("the table of a key prefix", () => {
     for (const expression of ["key.size > 4000", "key.type = hash", "key.ttl > 10000", "key contains 99"]) {
       const { names } = await searchAll(page.session.search, BIKES, { expression });
       assert.ok(names.length, expression);
-      assert.deepEqual(column(await page.search({ conditions: [expression] }), "key"), names);
+      assert.deepEqual(column(await page.search({ conditions: [expression] }), "key").sort(), names);
     }
   });
 

@@ -53,6 +53,7 @@ export function createSearchPage(findKind: FindKind, host: PageHost): TabbedKind
           listener,
           notify: (failure) => host.notify?.(address, failure),
           saveAllowTrace: host.saveAllowTrace,
+          isTraceHarmless: (...request) => host.sessions.isTraceHarmless(...request),
         });
       const offer = findPage(address);
       if (!offer) return createSearch(options.listener);

@@ -22,6 +22,8 @@ interface PanelSearchOptions extends SubscribeOptions<PlacesSnapshot> {
   notify?(failure?: Failure): void;
   /** Sets `allowTrace` in the connection of a place. */
   saveAllowTrace?(place: Address): void;
+  /** Absent: every trace needs consent. */
+  readonly isTraceHarmless?: Sessions["isTraceHarmless"];
   readonly clock?: Clock;
 }
 
@@ -150,6 +152,7 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
         consent: this.consent,
         loaded: togglesLive ? before : undefined,
         clock: this.options.clock,
+        isTraceHarmless: this.options.isTraceHarmless,
         step: (...request) => this.step(...request),
         changed: () => this.afterStep(),
         onListed: () => run === this.run && this.publish(),

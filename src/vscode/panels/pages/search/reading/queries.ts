@@ -3,9 +3,10 @@
 import { same } from "../../../../../core/collections/same";
 import type { SearchPosition } from "../../../../../core/contract/search";
 import { Failure } from "../../../../../core/failure";
+import { parseMoment } from "../../../../../core/input/moment";
 import { halfWidth } from "../../../../../core/input/punctuation";
 import { checkQueryLength } from "../../../../../core/input/query-length";
-import { parseTime, type TimeZone } from "../../../../../core/input/time";
+import type { TimeZone } from "../../../../../core/input/time";
 import { text } from "../../../../../core/text";
 import { parseExpression } from "../../../../../features/search/expression";
 import { compileNamePattern } from "../../../../../features/search/name-pattern";
@@ -81,7 +82,7 @@ export function buildPlan({
 /** Throws a `Failure` for an invalid time or offset: without that bound, the search would show other records. */
 export function parsePosition(position: Position, zone: TimeZone): SearchPosition {
   if ("at" in position) {
-    const time = parseTime(position.at, zone);
+    const time = parseMoment(position.at, zone, Date.now());
     if (typeof time === "number") return { time };
     throw new Failure({ code: "invalid", what: text("“{0}” {1}.", position.at, time) });
   }

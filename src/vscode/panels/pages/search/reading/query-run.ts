@@ -9,7 +9,7 @@ import { requireLanguage } from "../../../../../observer/search/language";
 import { checkCountedRange } from "../../../../../observer/search/ranges";
 import type { Sessions } from "../../../../../observer/sessions";
 import type { Query } from "../../../../../webview/panel/protocol/search";
-import { findSearchOffer, findUnit } from "../../../frame/place-offer";
+import { findSearchOffer, findUnit, isTransient } from "../../../frame/place-offer";
 import { findHint } from "./hints";
 import { PanelCount } from "./panel-count";
 import { buildPlan, pickConditions } from "./queries";
@@ -25,6 +25,7 @@ interface QueryRunParts extends Pick<RunningSearchParts, "changed" | "clock"> {
   /** Expressions: what fulfils one of them is hidden. */
   readonly rules: readonly string[];
   readonly consent: TraceConsent;
+  readonly isTraceHarmless?: Sessions["isTraceHarmless"];
   /** A run that differs only in Live, of which as many rows are loaded again. */
   readonly loaded?: QueryRun;
   readonly step: Sessions["searchStep"];
@@ -39,6 +40,8 @@ export class QueryRun {
   private readonly searches: readonly { readonly address: Address; readonly search: RunningSearch }[];
   private readonly origins = new Map<Address, ReadSource>();
   private readonly arrivals = new WeakMap<SearchHit, number>();
+  /** By connection. Each run finds that out again, since a server's settings can change. */
+  private readonly harmless = new Map<string, boolean>();
   /** When it began, or its last step succeeded. */
   private readAt = Date.now();
 
@@ -121,7 +124,7 @@ export class QueryRun {
 
   /** @param query the panel's current one, which may show another part of the same count */
   describe(query: Query, paused: boolean): MonitorState<PlacesSnapshot> & { readonly snapshot: PlacesSnapshot } {
-    const { sessions, reading, consent } = this.parts;
+    const { sessions, reading } = this.parts;
     const { places, matcher } = this;
     const hits = places.flatMap((place) => place.hits);
     const isBusy = places.some(({ state }) => state === "searching");
@@ -145,7 +148,7 @@ export class QueryRun {
             selectMatches: (place) => ({
               places: [place],
               search: matcher.repeat(),
-              allowTrace: consent.allows(place),
+              allowTrace: this.mayLeaveTrace(place),
             }),
           }),
     };
@@ -158,12 +161,18 @@ export class QueryRun {
     return { status: paused ? "paused" : isSearching ? "searching" : isLive ? "live" : atRest, snapshot };
   }
 
+  private mayLeaveTrace(place: Address): boolean {
+    return this.parts.consent.allows(place) || this.harmless.get(connectionKey(place)) === true;
+  }
+
   private async step(address: Address, given: SearchRequest, signal: AbortSignal): Promise<SearchStep> {
-    const { sessions, consent } = this.parts;
+    const { sessions, isTraceHarmless } = this.parts;
+    if (isTraceHarmless && !this.harmless.has(connectionKey(address)) && !isTransient(sessions, address))
+      this.harmless.set(connectionKey(address), await isTraceHarmless(address, signal));
     const request = {
       ...given,
       ...(findSearchOffer(sessions, address)?.hasEntries?.(address) && { entries: true }),
-      ...(consent.allows(address) && { allowTrace: true }),
+      ...(this.mayLeaveTrace(address) && { allowTrace: true }),
     };
     if (request.statement) requireLanguage(sessions, address);
     if (request.sink) checkCountedRange(sessions.connection(address), request);

@@ -1,0 +1,47 @@
+import { orFailure } from "../../../core/failure";
+import type { Deployment } from "./deployment";
+import { infoIn } from "./replies";
+
+/** The policies that look at neither the idle time of a key nor its frequency. */
+const WITHOUT_USES = new Set(["noeviction", "allkeys-random", "volatile-random", "volatile-ttl"]);
+/** Milliseconds for which a check is used. */
+const MAX_AGE_MS = 10_000;
+
+/** False if INFO does not tell. */
+const ignoresUses = (memory: ReadonlyMap<string, string>): boolean =>
+  memory.get("maxmemory") === "0" || WITHOUT_USES.has(memory.get("maxmemory_policy") ?? "");
+
+/** Knows whether the use of a key can change what the primaries evict. */
+export class EvictionPolicy {
+  /** True: it cannot, as of the last check. False if that is unknown. */
+  ignoresUses: boolean;
+  private validUntil: number;
+
+  /** @param memory that section of INFO from the first node, which does not speak for a cluster; empty if it is refused */
+  constructor(
+    private readonly deployment: Deployment,
+    private readonly db: number,
+    memory: ReadonlyMap<string, string>,
+  ) {
+    const isWhole = deployment.mode !== "cluster";
+    this.ignoresUses = isWhole && ignoresUses(memory);
+    // The server logs each refused request, so that is not repeated.
+    this.validUntil = !memory.size ? Number.POSITIVE_INFINITY : isWhole ? performance.now() + MAX_AGE_MS : 0;
+  }
+
+  /** Updates `ignoresUses` unless it is recent, since CONFIG SET can change it. */
+  async check(signal: AbortSignal): Promise<boolean> {
+    if (performance.now() < this.validUntil) return this.ignoresUses;
+    this.ignoresUses = (await this.askPrimaries(signal).catch(orFailure(signal))) === true;
+    this.validUntil = performance.now() + MAX_AGE_MS;
+    return this.ignoresUses;
+  }
+
+  private async askPrimaries(signal: AbortSignal): Promise<boolean> {
+    const nodes = await this.deployment.nodes(signal);
+    const infos = await Promise.all(
+      nodes.map((node) => node.callAmong(nodes.length, this.db, ["INFO", "memory"], signal)),
+    );
+    return infos.length > 0 && infos.map(infoIn).every(ignoresUses);
+  }
+}
