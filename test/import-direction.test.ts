@@ -74,7 +74,15 @@ const ORDERS: Record<string, FolderOrder> = {
   "vscode/panels": { levels: [["frame"], ["pages"]] },
   "vscode/panels/frame": {
     levels: [
-      ["failure-link.ts", "field-columns.ts", "kind.ts", "place-offer.ts", "rule-links.ts", "table-writer.ts"],
+      [
+        "failure-link.ts",
+        "field-columns.ts",
+        "kind.ts",
+        "pin-times.ts",
+        "place-offer.ts",
+        "rule-links.ts",
+        "table-writer.ts",
+      ],
       ["tabs", "values"],
       [
         "item-menus.ts",

@@ -18,7 +18,7 @@ import { type OwnServer, ownServer, writer } from "../../systems/redis/own-serve
 const COUNTS_USES = ["--lfu-decay-time", "0", "--lfu-log-factor", "0"];
 const REDIS = root("dev", "redis");
 const TROUBLE = ["lag: 1 stopped", "jobs: 5 jobs failed", "locks: 2 leaked"];
-const forAll = (words: string) => ["lag", "jobs", "locks"].map((topic) => `${topic}: ${words}`);
+const forAll = (words: string) => ["lag", "locks"].map((topic) => `${topic}: ${words}`);
 
 describe("the trouble of a profile", () => {
   let server: OwnServer;

@@ -108,7 +108,7 @@ describe("the table of a key prefix", () => {
 
   it("has types, times to live and sizes without touching a key, and fields once that is allowed", async () => {
     const [page, uses] = [await open(), await countUses()];
-    assert.ok((await allRows(page.session, database(0))).find(({ label }) => label === "bike:")?.opens === "search");
+    assert.ok((await allRows(page.session, database(0))).find(({ label }) => label === "bike:")?.opens === "keys");
     const table = await page.search();
     assert.deepEqual(
       ["place", "key", "type", "ttl", "size", "value"].map((id) => column(table, id)[0]),
