@@ -160,8 +160,8 @@ export interface GoTo {
   readonly placeholder: string;
   /** finds links in terminals and logs, with the flag `g`; each match is passed to `parse` */
   readonly link?: RegExp;
-  /** True: its box also offers to filter the tree, and takes the place of the command `System.filter`. */
-  readonly canFilter?: true;
+  /** Whether the box also offers a text as the tree's filter. If present, the box replaces the command `System.filter`. */
+  canFilter?(typed: string): boolean;
   /**
    * The address below `root`, or why there is none. Never asks the server.
    * @param values of the connection, which may name a default such as a database

@@ -8,7 +8,7 @@ import { declareKeys } from "../kit/names/name-address";
 import { listenShortcut, parseChannel } from "./channels/target";
 import { EDITS_OF_REDIS } from "./edits/list";
 import { connectionSchema } from "./fields";
-import { parseTarget, parseTyped } from "./keys/target";
+import { parseTarget, parseTyped, splitTyped } from "./keys/target";
 import { lagOffer } from "./lag/names";
 import { lockRows } from "./locks/offer";
 import { ALLOWED_REQUESTS } from "./permits/edits";
@@ -85,6 +85,8 @@ export const redis: System = {
       "A key in the database of the connection's URL, or a database and key: 3/app:user:42. End it with * for all keys with this prefix.",
     ),
     parseTyped,
+    // A filter cannot name a database.
+    (typed) => splitTyped(typed).db === undefined,
   ),
   loadMembers: () => import("./members"),
   loadConsole: async () => (await import("./console/language")).language,

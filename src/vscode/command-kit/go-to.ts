@@ -155,9 +155,11 @@ export function askAddress(
   };
   // Suggestions are optional: a failing server is reported when the user accepts a name.
   const suggest = (signal: AbortSignal) => observer.suggest(top, way.id, box.value, signal).catch(() => []);
+  const mayFilter = (typed: NameChoice | undefined): boolean =>
+    Boolean(way.filter && typed && way.canFilter?.(typed.label));
   const listChoices = (typed: NameChoice | undefined, suggestions: readonly Suggestion[]): readonly BoxChoice[] => {
     const choices = orderChoices(typed, suggestions);
-    return way.filter ? addFilterChoice(typed, choices) : choices;
+    return mayFilter(typed) ? addFilterChoice(typed, choices) : choices;
   };
   const showChoices = (choices: readonly BoxChoice[]): void => {
     isComplete = true;
@@ -190,7 +192,7 @@ export function askAddress(
   /** Finds what Enter means while the list is not complete. A whole name does not wait for the suggestions. */
   const findFirst = async (signal: AbortSignal): Promise<BoxChoice | undefined> => {
     const typed = await verify(parseTyped(), signal);
-    if (way.filter || toAddress(typed)) return listChoices(typed, [])[0];
+    if (mayFilter(typed) || toAddress(typed)) return listChoices(typed, [])[0];
     const choices = orderChoices(typed, await suggest(signal));
     if (signal.aborted) return undefined;
     showChoices(choices);

@@ -84,16 +84,11 @@ export const keyName = (escaped: string): string =>
  * @param help the help text of "Go to Key…"
  * @param parse parses the input of "Go to Key…"
  */
-export const declareKeys = (help: Text, parse: GoTo["parse"] = parseName) => ({
+export const declareKeys = (
+  help: Text,
+  parse: GoTo["parse"] = parseName,
+  canFilter: GoTo["canFilter"] = () => true,
+) => ({
   filter: text("Filter Keys…"),
-  goTo: [
-    {
-      id: "goToKey",
-      title: text("Go to Key…"),
-      help,
-      placeholder: "app:user:42",
-      parse,
-      canFilter: true,
-    } satisfies GoTo,
-  ],
+  goTo: [{ id: "goToKey", title: text("Go to Key…"), help, placeholder: "app:user:42", parse, canFilter }],
 });
