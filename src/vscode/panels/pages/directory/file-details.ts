@@ -9,7 +9,7 @@ import type { ExportedRows } from "../../../../observer/exports/exported-rows";
 import type { Details, RowView } from "../../frame/kind";
 import { TableWriter } from "../../frame/table-writer";
 import { toIsoTime } from "../../frame/values/cell-value";
-import { explainPartial, LABELS, listNotes, listRowActions, rowFigure } from "./file-rows";
+import { countSubdirectories, explainPartial, LABELS, listNotes, listRowActions, rowFigure } from "./file-rows";
 import type { DirectorySnapshot } from "./reading";
 
 export const CALCULATED = text(
@@ -31,7 +31,7 @@ export function writeFileDetails(snapshot: DirectorySnapshot, name: string, { re
     [LABELS.bytes, rowFigure(row, exactSize(totals.bytes))],
     [LABELS.consumed, rowFigure(row, exactSize(totals.consumed))],
     [LABELS.files, isDirectory ? rowFigure(row, count(totals.files)) : undefined],
-    [LABELS.directories, isDirectory ? rowFigure(row, count(totals.directories)) : undefined],
+    [LABELS.directories, isDirectory ? rowFigure(row, count(countSubdirectories(row))) : undefined],
     [LABELS.modified, modified === undefined ? undefined : timestamp(modified)],
     [LABELS.owner, show(row.owner)],
     [text("Group"), show(row.group)],

@@ -92,6 +92,10 @@ export function readStatusCell(entry: EntryStatus | undefined, column: string): 
   return column === "modified" && entry?.modified !== undefined ? { value: toIsoTime(entry.modified) } : undefined;
 }
 
+/** HDFS counts a directory among its own directories. A row that is not measured yet may have no count at all. */
+export const countSubdirectories = ({ totals: { directories } }: DiskRow): bigint =>
+  directories ? directories - 1n : 0n;
+
 export function writeFileRow(row: DiskRow, snapshot: DirectorySnapshot, write: TableWriter, share: Cell = ""): PageRow {
   const { name, isDirectory, totals } = row;
   const figure = (value: bigint, format: (value: bigint) => Text) =>
@@ -106,7 +110,7 @@ export function writeFileRow(row: DiskRow, snapshot: DirectorySnapshot, write: T
       share,
       consumed: figure(totals.consumed, size),
       files: isDirectory ? figure(totals.files, count) : "",
-      directories: isDirectory ? figure(totals.directories, count) : "",
+      directories: isDirectory ? figure(countSubdirectories(row), count) : "",
       average: average === undefined ? "" : figure(average, size),
       note: note
         ? write.cell(note.summary, {

@@ -69,7 +69,7 @@ function writeFrame(reader: LocaleContext, measurement?: Measurement, choices?: 
       { ...write.optionalFigures("files", LABELS.files, 64), priority: 2 },
       ...showIf(
         directories > 2 * (measurement?.rows.size ?? 0),
-        write.figures("directories", LABELS.directories, 95, text("Includes the directory itself.")),
+        write.figures("directories", LABELS.directories, 95, text("The directories below it, at any depth.")),
       ),
       { ...write.optionalFigures("average", LABELS.average, 80, text("Average size of a file.")), priority: 1 },
       write.column("modified", LABELS.modified, {

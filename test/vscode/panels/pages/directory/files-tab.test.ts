@@ -51,6 +51,13 @@ describe("the Files tab of a directory with several pages", () => {
     );
   });
 
+  it("does not count a directory among its own directories", async () => {
+    const measurement = new Measurement(createSource(true), TOP);
+    await measurement.run(NEVER);
+    const { rows } = await tab.table(toSnapshot(measurement), NEWEST_FIRST);
+    assert.match(JSON.stringify(rows[0]?.cells.directories), /"text":"0"/);
+  });
+
   it("exports all entries in their order, with exact times", async () => {
     const measurement = new Measurement(createSource(false), TOP);
     await measurement.run(NEVER);
