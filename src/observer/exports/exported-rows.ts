@@ -8,6 +8,8 @@ export interface ExportedRows extends CsvTable {
   readonly prefix?: string;
   /** the same as plain JSON, without bigint */
   readonly json?: unknown;
+  /** Names what `json` has beyond the columns of its page, if that cannot be read again later. */
+  readonly jsonExtras?: Text;
   /** instead of `json`: writes one line of JSON for each row */
   readonly jsonLines?: () => string;
   /** of the data that the rows come from; its warning is shown after copy and export */

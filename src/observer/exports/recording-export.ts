@@ -1,6 +1,7 @@
 import { shown } from "../../core/bytes";
 import { coverageOf, gap } from "../../core/coverage";
 import { formatReason } from "../../core/failure";
+import { text } from "../../core/text";
 import type { LockFinding, RecordedRow } from "../../features/locks/recording/snapshot";
 import type { RecordingState } from "../monitors/lock-recordings";
 import { apiRecording } from "../operations/lock-recording";
@@ -50,5 +51,12 @@ export function exportRecording(state: RecordingState, chosen: readonly ChosenRo
     ];
   });
   const coverage = coverageOf(lines.length, ...recording.gaps, failure && gap(formatReason(failure)));
-  return { prefix: "recording", header: HEADER, lines, json, coverage };
+  return {
+    prefix: "recording",
+    header: HEADER,
+    lines,
+    json,
+    jsonExtras: text("With findings and their commands"),
+    coverage,
+  };
 }

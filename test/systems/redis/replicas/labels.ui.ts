@@ -47,7 +47,7 @@ describe("the label of a replica's answer", () => {
   async function afterCopy(lines: string) {
     await panel.frame.getByRole("button", { name: "More Actions" }).click();
     await panel.frame.getByRole("menuitem", { name: "Copy…" }).click();
-    await workbench.quickInput.pick("CSV with Fixed Columns");
+    await workbench.quickInput.pick("CSV");
     const said = new RegExp(`Copied ${lines}\\..* The data is from a replica`);
     await workbench.page.locator(".statusbar-item", { hasText: said }).waitFor();
   }

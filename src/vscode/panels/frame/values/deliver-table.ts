@@ -45,9 +45,9 @@ export async function deliverTable(
         to === "copy" ? copyShown(table, fixed.fromReplica) : saveShown(table, `${name}.${format}`, fixed.fromReplica);
       return { label, description, run };
     });
-  const offerFixed = (format: "csv" | "json"): Choice => ({
-    label: shown ? l10n.t("{0} with Fixed Columns", format.toUpperCase()) : format.toUpperCase(),
-    description: shown && listed,
+  const offerFixed = (format: "csv" | "json", description?: string): Choice => ({
+    label: format.toUpperCase(),
+    description,
     run: () => deliverRows(fixed, to, format, title),
   });
   const items: (Choice & { readonly id?: string })[] = [
@@ -57,10 +57,9 @@ export async function deliverTable(
           ...(shown.all && to === "export" ? offerShown(shown, shown.all, l10n.t("All matches")) : []),
           ...offerShown(shown, shown.listed, listed),
           { label: l10n.t("Other forms"), kind: QuickPickItemKind.Separator },
+          ...(fixed.jsonExtras ? [offerFixed("json", localize(fixed.jsonExtras))] : []),
         ]
-      : []),
-    offerFixed("csv"),
-    offerFixed("json"),
+      : [offerFixed("csv"), offerFixed("json")]),
     ...others.map(({ id, label, title: description }) => ({ id, label, description })),
   ];
   const chosen = await pickOne(items, { title: to === "copy" ? l10n.t("Copy") : l10n.t("Export") });

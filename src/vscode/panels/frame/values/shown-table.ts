@@ -15,7 +15,7 @@ export interface Delivery {
   readonly extent: Text;
   /** Absent if the rows are groups, whose lines are no table. */
   readonly shown?: ShownColumns & { readonly listed: Matches; readonly all?: Matches };
-  /** The rows with the fixed columns of their kind, which programs rely on. */
+  /** The rows with the fixed columns of their kind. They are offered where `shown` is absent. */
   readonly fixed: ExportedRows;
 }
 
