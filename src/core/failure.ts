@@ -63,7 +63,7 @@ export interface FailureParts {
    * - "service": only an additional service, such as a schema registry, has rejected its own login.
    */
   readonly login?: "renewable" | "service";
-  /** the field of the connection to correct, which Test Connection offers to edit */
+  /** the field of the connection to correct, which Test Connection offers to edit, as a denied edit does for "user" */
   readonly field?: string;
   readonly link?: FailureLink;
   /** the address map to offer. It is attached to `what`, so that a gap or finding with that sentence has it too. */

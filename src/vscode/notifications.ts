@@ -66,6 +66,16 @@ export async function askMapping(connection: Address, field: string, suggestion:
   await commands.executeCommand(`${SECTION}.fillIn`, toUri(connection), field, suggestion);
 }
 
+/** The button of a failure that another user may not have. */
+export function toUserAction(error: unknown, connection = findConnection(error)): Action | undefined {
+  if (!isFailure(error) || error.code !== "denied" || error.field !== "user" || !connection?.connection)
+    return undefined;
+  return {
+    title: l10n.t("Change User…"),
+    run: async () => commands.executeCommand(`${SECTION}.fillIn`, toUri(connection), error.field),
+  };
+}
+
 /** The button for the address map or the link of a failure, if it has one. */
 export function toLinkAction(error: unknown, connection = findConnection(error)): Action | undefined {
   if (!isFailure(error)) return undefined;
@@ -90,7 +100,7 @@ export async function report(
 ): Promise<void> {
   if (hasCode(error, "cancelled")) return;
   log.error(explain(error));
-  const actions = [action, toLinkAction(error)].filter((one) => one !== undefined);
+  const actions = [action ?? toUserAction(error), toLinkAction(error)].filter((one) => one !== undefined);
   const showLog = l10n.t("Show Log");
   const chosen = await window.showErrorMessage(
     escapeMarkup(explain(error)),

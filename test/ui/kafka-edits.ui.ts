@@ -98,15 +98,12 @@ describe("edits of Kafka in the workbench", () => {
     await workbench.quickInput.type("__consumer_offsets");
     await workbench.quickInput.message("which is reserved for internal topics");
     await workbench.quickInput.answer(NEW);
-    await workbench.page.locator(".monaco-dialog-box").waitFor();
-    await workbench.picture("kafka-edits-new-topic");
+    await workbench.quickInput.pick("Create");
     assert.match(await workbench.dialog("Options…"), /Create the topic edits\.ui-new\?[\s\S]*replication factor of 1/);
-    await workbench.quickInput.asks("New Topic: Partitions (1/3)");
-    await workbench.quickInput.answer("2");
-    await workbench.quickInput.asks("New Topic: Replication Factor (2/3)");
-    await workbench.quickInput.accept();
-    await workbench.quickInput.asks("New Topic: Settings (3/3)");
+    await workbench.quickInput.pick("Other Settings");
+    await workbench.quickInput.asks("New Topic: Other Settings");
     await workbench.quickInput.answer("cleanup.policy=compact");
+    await workbench.quickInput.pick("Create");
     const said = await workbench.dialog("Create");
     assert.match(said, /Create the topic edits\.ui-new\?[\s\S]*cleanup\.policy=compact[\s\S]*shop › Kafka/);
     await workbench.quickInput.answer("shop");
@@ -183,13 +180,12 @@ describe("edits of Kafka in the workbench", () => {
     await workbench.quickInput.asks("Reset Offsets: shop › kafka");
     // Enter comes before the suggestions.
     await workbench.quickInput.answer(GROUP.slice(0, -2));
-    await workbench.quickInput.pick("All partitions with committed offsets");
     await workbench.quickInput.pick("Earliest");
-    const question = `Reset the offset of ${GROUP} in 1 partition?`;
+    const question = `Reset the offsets of ${GROUP} in 2 partitions?`;
     assert.match(await workbench.dialog("Show Details"), /Up to 2 records will be read again\.[\s\S]*shop › Kafka/);
     await workbench.quickInput.asks(question);
     const plan = await workbench.editorText("NEW-OFFSET");
-    assert.match(plan, /in 1 partition\?\nshop › Kafka at .*\n[\s\S]*edits\.ui-orders\s+1\s+2\s+0\s+-2/);
+    assert.match(plan, /in 2 partitions\?\nshop › Kafka at .*\n[\s\S]*edits\.ui-orders\s+1\s+2\s+0\s+-2/);
     // Reading the review takes time, so the question must stay open.
     const lines = workbench.page.locator(".monaco-editor .view-lines").first();
     await lines.click({ position: { x: 200, y: 300 } });
@@ -240,7 +236,7 @@ describe("edits of Kafka in the workbench", () => {
     await view.collapse("shop", "Topics");
     await view.expand("shop", "Consumer Groups");
     await view.menu(["shop", "Consumer Groups", GROUP], "Delete…");
-    assert.match(await workbench.dialog("Show Details"), /Delete the group \S+ with 1 offset in/);
+    assert.match(await workbench.dialog("Show Details"), /Delete the group \S+ with 2 offsets in/);
     assert.match(await workbench.editorText("LOG-END-OFFSET"), /edits\.ui-orders\s+1\s+0\s+3\s+3/);
     await workbench.quickInput.pick("Delete");
     await workbench.quickInput.answer("shop");

@@ -129,7 +129,10 @@ export interface EditInput {
   /** the initial text of the box */
   readonly fallback?: string;
   readonly optional?: boolean;
-  /** true: an optional input that is asked for only after “Options…” in the confirmation, or after a failure */
+  /**
+   * True for an optional input that is not asked for, but offered in a list of all inputs. An edit of the group "create"
+   * opens that list, and any other has “Options…” in its confirmation.
+   */
   readonly isAdvanced?: boolean;
   readonly options?: readonly { readonly value: string; readonly label: Text; readonly detail?: Text }[];
   /** Returns why a typed text is invalid, or undefined. Never asks the server. */
@@ -141,18 +144,15 @@ export interface EditInput {
 /** The user's answers, by input name. `content` gives bytes, `files` a list; a skipped optional input is absent. */
 export type Answers = Readonly<Record<string, string | readonly string[] | Uint8Array | undefined>>;
 
-/** What an edit deletes or overwrites, with numbers read from the server: "Deletes 49,999 of 50,000 fields." */
+/**
+ * What an edit deletes or overwrites, with numbers read from the server: "Deletes 49,999 of 50,000 fields."
+ * `statedBy` names the part of the confirmation that already says it, so that it is not repeated:
+ * - "question": the question counts what is deleted, or plainly creates something.
+ * - "changes": only the old value of what is written is lost, which a line such as “a → b” shows.
+ */
 export type Loss =
-  /** `isObvious`: the edit plainly creates something, so its confirmation does not say that nothing is lost. */
-  | { readonly kind: "nothing"; readonly isObvious?: boolean }
-  | {
-      readonly kind: "known";
-      readonly what: readonly [Text, ...Text[]];
-      /** True: only the old value of what is written is lost, so a line such as “a → b” says it all. */
-      readonly isOldValue?: boolean;
-      /** True: the question says all of this, so the confirmation does not repeat it. */
-      readonly isObvious?: boolean;
-    }
+  | { readonly kind: "nothing"; readonly statedBy?: "question" }
+  | { readonly kind: "known"; readonly what: readonly [Text, ...Text[]]; readonly statedBy?: "question" | "changes" }
   | { readonly kind: "unknown"; readonly what: Text; readonly why: Text };
 
 /** A value that an edit writes, as the views will show it. */

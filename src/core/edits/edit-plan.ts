@@ -6,7 +6,7 @@ import type { MessageLayout } from "../wording/message-layout";
 
 export const NO_LOSS: Loss = { kind: "nothing" };
 /** For an edit whose question says that it creates or adds something. */
-export const ONLY_ADDS: Loss = { kind: "nothing", isObvious: true };
+export const ONLY_ADDS: Loss = { kind: "nothing", statedBy: "question" };
 
 /** @param what full sentences; without any, nothing is lost */
 export function knownLoss(...what: readonly Text[]): Loss {
@@ -14,12 +14,12 @@ export function knownLoss(...what: readonly Text[]): Loss {
   return first ? { kind: "known", what: [first, ...rest] } : NO_LOSS;
 }
 
-export const oldValueLoss = (what: Text): Loss => ({ kind: "known", what: [what], isOldValue: true });
+export const oldValueLoss = (what: Text): Loss => ({ kind: "known", what: [what], statedBy: "changes" });
 
 /** For an edit whose question already says what is lost. */
-export const obviousLoss = (what: Text): Loss => ({ kind: "known", what: [what], isObvious: true });
+export const obviousLoss = (what: Text): Loss => ({ kind: "known", what: [what], statedBy: "question" });
 
-const losesOnlyOldValue = (loss: Loss): boolean => loss.kind === "known" && loss.isOldValue === true;
+const losesOnlyOldValue = (loss: Loss): boolean => loss.kind === "known" && loss.statedBy === "changes";
 
 /** Whether the confirmation of a plan would only repeat the old and the new value. */
 export const isRoutine = ({ destroys, sideEffects, warnings = [] }: EditPlan): boolean =>
@@ -116,9 +116,9 @@ export function reviewChanges(writes: EditPlan["writes"]): EditPlan["review"] {
 function lossLines(loss: Loss): readonly Text[] {
   switch (loss.kind) {
     case "nothing":
-      return loss.isObvious ? [] : [text("Nothing is deleted or overwritten.")];
+      return loss.statedBy === "question" ? [] : [text("Nothing is deleted or overwritten.")];
     case "known":
-      return loss.isObvious ? [] : loss.what;
+      return loss.statedBy === "question" ? [] : loss.what;
     case "unknown":
       return [loss.what, text("The amount of data lost is unknown. {0}", loss.why)];
   }

@@ -43,6 +43,37 @@ export async function askAll(
   return answers;
 }
 
+/** Shows all inputs of a form with their answers. */
+export interface ListAsker extends Asker {
+  /** Resolves with the input that the user wants to change, or with undefined if the list is closed. */
+  list(inputs: readonly EditInput[], answers: Answers): Promise<EditInput | "done" | undefined>;
+}
+
+/**
+ * Asks for the required inputs that have no answer yet, and then lets the user change any input from a list. Canceling
+ * such a change returns to the list. The parameters and the result are those of `askAll`.
+ */
+export async function askInList(
+  inputs: readonly EditInput[],
+  asker: ListAsker,
+  given: Answers,
+  kept: Map<string, Answer>,
+): Promise<Answers | undefined> {
+  const keepOrAsk: Asker = {
+    ask: async (input, _step, previous) => previous ?? (input.optional ? {} : asker.ask(input, { number: 1 })),
+  };
+  for (;;) {
+    // A changed answer may call for other inputs.
+    const answers = await askAll(inputs, keepOrAsk, given, kept);
+    if (!answers) return undefined;
+    const listed = inputs.filter(({ name, onlyIf }) => !(name in given) && (onlyIf?.(answers) ?? true));
+    const chosen = await asker.list(listed, answers);
+    if (typeof chosen !== "object") return chosen && answers;
+    const answer = await asker.ask(chosen, { number: 1 }, kept.get(chosen.name));
+    if (answer) kept.set(chosen.name, answer);
+  }
+}
+
 /** Why a typed text is invalid. An optional input may be empty, whatever its own check says. */
 export function validateInput(input: EditInput, typed: string): ReturnType<NonNullable<EditInput["check"]>> {
   return typed === "" && input.optional ? undefined : input.check?.(typed);

@@ -91,6 +91,8 @@ export interface EditSourceOptions<Context> {
   identify?(context: Context): Promise<string | undefined>;
   /** See `EditSource.planUndo`. The `run` of its draft gets the same copy, to note what it has done. */
   readonly undo?: (context: Context, at: Address, saved: SavedEdit) => Promise<EditDraft<Context>>;
+  /** Adds the advice that depends on the connection to each failure of a form, a plan or an outcome. */
+  advise?(failure: Failure): Failure;
   /** Discards cached information about changed nodes. */
   forget?(changed: readonly Address[]): void;
   /** Plans the saving of a document, if the system supports that. */
@@ -137,8 +139,13 @@ interface PlannedFor<Context> extends Pick<EditUse, "reads">, Pick<EditSourceOpt
 }
 
 export function editSource<Context>(options: EditSourceOptions<Context>): EditSource {
-  const { system, access, decoder = UNDECODED, edits, kinds, withContext, forget, save, editor } = options;
-  const { import: draftImport, restore, identify, undo } = options;
+  const { system, access, decoder = UNDECODED, edits, kinds, forget, save, editor } = options;
+  const { import: draftImport, restore, identify, undo, advise = (failure) => failure } = options;
+
+  const withContext: typeof options.withContext = (use, signal, run) =>
+    options.withContext(use, signal, run).catch((error: unknown) => {
+      throw isFailure(error) ? advise(error) : error;
+    });
 
   const find = (id: string) => {
     const reads = edits.some((edit) => edit.id === id && edit.reads === true);
@@ -165,7 +172,7 @@ export function editSource<Context>(options: EditSourceOptions<Context>): EditSo
       if (!applied) throw new ServerChanged();
       const { rest, ...outcome } = applied;
       forget?.(outcome.changed);
-      return { ...outcome, ...(rest && { rest: toPlan(rest, target) }) };
+      return { ...outcome, failed: outcome.failed.map(advise), ...(rest && { rest: toPlan(rest, target) }) };
     };
   };
 

@@ -2,21 +2,12 @@ import { EventEmitter, l10n, window, workspace } from "vscode";
 import { type Address, formatAddress } from "../../core/address";
 import { noteConnection } from "../../core/address-mapping";
 import { groupBy } from "../../core/collections/group-by";
-import type {
-  Answers,
-  AppliedEdit,
-  Edit,
-  EditInput,
-  EditOutcome,
-  EditPlan,
-  EditSource,
-  PlanUndo,
-} from "../../core/contract/edit";
+import type { Answers, AppliedEdit, Edit, EditOutcome, EditPlan, EditSource, PlanUndo } from "../../core/contract/edit";
 import type { Connection } from "../../core/contract/system";
 import { isRoutine, layOutPlan } from "../../core/edits/edit-plan";
 import { inEnglish, type Text, text, verbatim } from "../../core/text";
 import { inSense } from "../../core/wording/in-sense";
-import { type Answer, askAll } from "../../observer/edits/ask";
+import { type Answer, askAll, askInList } from "../../observer/edits/ask";
 import { formatReport, summarizeOutcome } from "../../observer/edits/outcome";
 import { planAgain } from "../../observer/edits/plan-again";
 import {
@@ -37,7 +28,10 @@ import { setConfirmsCellEdits, settings } from "../settings";
 import type { ClusterView } from "../tree/cluster-view";
 import { toUri } from "../uris";
 import { allowEditing, ensureEditable } from "./allow-editing";
+import { findRemaining, offerOtherUser } from "./change-user";
 import { confirmEdit } from "./confirm";
+import { withInputList } from "./input-list";
+import { offerWait } from "./offer-wait";
 import type { Reports } from "./reports";
 import type { RunningEdits } from "./running-edits";
 import { withSteps, withStepsIfSlow } from "./step-progress";
@@ -59,6 +53,14 @@ interface EditStyle {
   readonly showSteps?: typeof withSteps;
   /** See `offerUndo`. */
   readonly size?: "cell";
+}
+
+/** The buttons that the report of an incomplete edit may get. */
+interface NextSteps {
+  /** Removes the cause, and plans again. */
+  readonly remedy?: Action;
+  /** Asks for the inputs again. It is offered only if nothing was changed. */
+  readonly correct?: Action;
 }
 
 /** Runs every edit: asks for its inputs, plans, confirms, applies, reports the outcome and refreshes the views. */
@@ -153,7 +155,8 @@ export class EditRunner {
   ): Promise<AppliedEdit | undefined> {
     const outcome = await this.apply(edit, at, planner, { choose, showSteps: withStepsIfSlow, size: "cell" });
     if (!outcome) return undefined;
-    if (!isComplete(outcome) || outcome.warnings?.length) void this.followUp(edit, at, outcome);
+    const remedy = offerOtherUser(this.services.observer, at, outcome.failed, () => this.runPlan(edit, at, planner));
+    if (!isComplete(outcome) || outcome.warnings?.length) void this.followUp(edit, at, outcome, { remedy });
     return isComplete(outcome) ? outcome : undefined;
   }
 
@@ -165,13 +168,13 @@ export class EditRunner {
     return this.services.profiles.byId(at.profile)?.access === "edit";
   }
 
-  /** @param asksAll true: advanced inputs are asked for at once */
+  /** @param listsInputs true: a form with advanced inputs begins with their list */
   private async runForm(
     edit: Edit,
     targets: readonly Address[],
     given: Answers,
     ownSource?: EditSource,
-    asksAll = false,
+    listsInputs = edit.group === "create",
   ): Promise<AppliedEdit | undefined> {
     const [first] = targets;
     if (!first) return undefined;
@@ -181,35 +184,65 @@ export class EditRunner {
       return undefined;
     }
     const title = formatTitle(edit);
-    const inputs = ownSource
-      ? await ownSource.form(edit.id, targets, new AbortController().signal)
-      : await this.ask(first, (source, signal) => source.form(edit.id, targets, signal));
+    const { observer, documents, log } = this.services;
+    const readForm = (signal: AbortSignal) =>
+      ownSource
+        ? ownSource.form(edit.id, targets, signal)
+        : observer.withEdits(first, signal, (source, inner) => source.form(edit.id, targets, inner));
+    const inputs = await readForm(new AbortController().signal).catch((error: unknown) =>
+      offerWait(error, title, (_progress, signal) => readForm(signal)),
+    );
     const formId = [title, ...targets.map(formatAddress)].join(" ");
     const kept = this.keptInput.get(formId) ?? new Map<string, Answer>();
     this.keptInput.set(formId, kept);
     const correct = { title: l10n.t("Correct Input…"), run: () => this.runForm(edit, targets, given, ownSource, true) };
+    const hasOptions = inputs.some(({ isAdvanced, name }) => isAdvanced && !(name in given));
+    const isListed = hasOptions && listsInputs;
+    // The list names the connection and shows all that will be created, so it stands for a routine confirmation.
+    const isConfirmed = isListed && edit.group === "create";
+    const asker = withInputList(
+      new WindowAsker(title, documents),
+      `${title}: ${first.profile} › ${first.connection}`,
+      isConfirmed ? l10n.t("Create") : l10n.t("Continue…"),
+    );
     let applied: AppliedEdit | undefined;
-    const attempt = async (asked: readonly EditInput[], known: Answers): Promise<void> => {
-      const answers = await askAll(asked, new WindowAsker(title, this.services.documents), known, kept);
-      if (!answers) return;
-      const planner = this.createPlanner(edit, first, targets, answers, ownSource);
-      const options = inputs.some((input) => !asked.includes(input) && !(input.name in given))
-        ? { title: l10n.t("Options…"), run: () => attempt(inputs, answers) }
-        : undefined;
-      const outcome = await this.perform(edit, first, planner, kept.size ? correct : undefined, options);
-      if (outcome && isComplete(outcome)) applied = outcome;
-      if (applied) kept.clear();
+    const options = {
+      title: l10n.t("Options…"),
+      async run() {
+        applied = await correct.run();
+      },
     };
+    const choose: EditStyle["choose"] = async (offered, isFirst) =>
+      isConfirmed && isFirst && !this.mustConfirm(first, offered.plan)
+        ? offered.plan
+        : this.choose(edit, first, offered, hasOptions ? options : undefined);
+    let answers: Answers | undefined;
+    const repeat = async () => {
+      if (await this.runForm(edit, await findRemaining(observer, targets), answers ?? given, ownSource)) kept.clear();
+    };
+    const findRemedy = (errors: readonly unknown[]) => offerOtherUser(observer, first, errors, repeat);
     try {
-      await attempt(
-        inputs.filter(({ isAdvanced }) => asksAll || !isAdvanced),
-        given,
-      );
+      const basic = inputs.filter(({ isAdvanced }) => !isAdvanced);
+      answers = await (isListed ? askInList(inputs, asker, given, kept) : askAll(basic, asker, given, kept));
+      if (!answers) return undefined;
+      const outcome = await this.apply(edit, first, this.createPlanner(edit, first, targets, answers, ownSource), {
+        choose,
+      });
+      if (!outcome) return applied;
+      // Not awaited: the notification may never be answered.
+      void this.followUp(edit, first, outcome, {
+        remedy: findRemedy(outcome.failed),
+        correct: kept.size ? correct : undefined,
+      });
+      if (!isComplete(outcome)) return undefined;
+      kept.clear();
+      return outcome;
     } catch (error) {
-      if (kept.size === 0) throw error;
-      void report(error, this.services.log, correct);
+      const action = findRemedy([error]) ?? (kept.size ? correct : undefined);
+      if (!action) throw error;
+      void report(error, log, action);
+      return undefined;
     }
-    return applied;
   }
 
   private createPlanner(
@@ -220,23 +253,31 @@ export class EditRunner {
     ownSource?: EditSource,
   ): Planner {
     return async (_progress, signal) =>
-      (ownSource ?? (await this.ask(at, async (edits) => edits))).plan(id, targets, answers, signal);
+      (ownSource ?? (await this.services.observer.withEdits(at, signal, async (edits) => edits))).plan(
+        id,
+        targets,
+        answers,
+        signal,
+      );
   }
 
   /** Saves a document. Rejects with a `Failure`, also if it was saved only in part. @returns false if it was not confirmed */
   async write(address: Address, content: Uint8Array, loaded: Uint8Array): Promise<boolean> {
-    const outcome = await this.perform(SAVING, address, (_progress, signal) =>
+    const planner: Planner = (_progress, signal) =>
       this.services.observer.withEdits(address, signal, (source, inner) =>
         source.write?.(address, content, loaded, inner),
-      ),
-    );
+      );
+    const outcome = await this.apply(SAVING, address, planner, {
+      choose: (offered) => this.choose(SAVING, address, offered),
+    });
+    if (outcome) void this.followUp(SAVING, address, outcome);
     const [failure] = outcome?.failed ?? [];
     if (failure) throw failure;
     return outcome !== undefined;
   }
 
   /**
-   * Plans, confirms, applies and reports any change. It does not end while “Continue…” is offered, so the caller can
+   * Plans, confirms, applies and reports any change. It does not end while a button can repeat it, so the caller can
    * afterwards remove the files that the plan reads.
    * @param at the connection that is changed, or a profile if the plan changes several and guards each itself
    * @param offer a further button for the confirmation
@@ -252,8 +293,9 @@ export class EditRunner {
       choose: (offered) => this.choose(edit, at, offered, offer?.(offered.plan)),
     });
     if (!outcome) return undefined;
-    const following = this.followUp(edit, at, outcome);
-    return outcome.rest ? following : outcome;
+    const remedy = offerOtherUser(this.services.observer, at, outcome.failed, () => this.runPlan(edit, at, planner));
+    const following = this.followUp(edit, at, outcome, { remedy });
+    return outcome.rest || remedy ? following : outcome;
   }
 
   /** Applies a plan that the caller has guarded and the user has confirmed. The caller reports the outcome. */
@@ -264,21 +306,10 @@ export class EditRunner {
   private async plan(edit: EditAction, at: Address, planner: Planner): Promise<EditPlan> {
     const { observer } = this.services;
     const connection = edit.reads || !at.connection ? undefined : requireEditable(observer, at);
-    const plan = await withStepsIfSlow(l10n.t("{0}: planning", formatTitle(edit)), planner).catch(rethrowAt(at));
+    const plan = await withStepsIfSlow(l10n.t("{0}: planning", formatTitle(edit)), planner)
+      .catch((error: unknown) => offerWait(error, formatTitle(edit), planner))
+      .catch(rethrowAt(at));
     return connection ? guardPlan(observer, at, connection, plan) : plan;
-  }
-
-  /** Does not wait for the notification, which may never be answered. */
-  private async perform(
-    edit: EditAction,
-    at: Address,
-    planner: Planner,
-    correct?: Action,
-    other?: Action,
-  ): Promise<AppliedEdit | undefined> {
-    const outcome = await this.apply(edit, at, planner, { choose: (offered) => this.choose(edit, at, offered, other) });
-    if (outcome) void this.followUp(edit, at, outcome, correct);
-    return outcome;
   }
 
   /**
@@ -327,7 +358,12 @@ export class EditRunner {
   }
 
   /** Reports an outcome, and applies its rest if the user continues. Never rejects. @returns the last outcome */
-  private async followUp(edit: EditAction, at: Address, outcome: AppliedEdit, correct?: Action): Promise<EditOutcome> {
+  private async followUp(
+    edit: EditAction,
+    at: Address,
+    outcome: AppliedEdit,
+    { remedy, correct }: NextSteps = {},
+  ): Promise<EditOutcome> {
     const { done, failed, left, rest, undo } = outcome;
     // Repeating an edit that may have been applied could write twice.
     const isUntouched = done.length === 0 && !failed.some(({ unconfirmed }) => unconfirmed);
@@ -338,7 +374,7 @@ export class EditRunner {
         last = (await this.runPlan(edit, at, async () => rest)) ?? outcome;
       },
     };
-    const next = resume ?? (isUntouched ? correct : undefined);
+    const next = remedy ?? resume ?? (isUntouched ? correct : undefined);
     const actions = next && (failed.length || left.length) ? [next] : [];
     if (undo) actions.push({ title: l10n.t("Undo"), run: () => this.undo(at, undo, "report") });
     await this.tell(edit, outcome, actions);
@@ -408,10 +444,6 @@ export class EditRunner {
       void this.findView(reveal)
         ?.revealWritten(reveal, new AbortController().signal)
         .catch(() => {});
-  }
-
-  private ask<T>(at: Address, call: (source: EditSource, signal: AbortSignal) => Promise<T>): Promise<T> {
-    return this.services.observer.withEdits(at, new AbortController().signal, call);
   }
 }
 

@@ -1,7 +1,15 @@
 import assert from "node:assert/strict";
 import type { EditInput } from "../../../src/core/contract/edit";
 import { text } from "../../../src/core/text";
-import { type Answer, type Asker, askAll, type Step, validateInput } from "../../../src/observer/edits/ask";
+import {
+  type Answer,
+  type Asker,
+  askAll,
+  askInList,
+  type ListAsker,
+  type Step,
+  validateInput,
+} from "../../../src/observer/edits/ask";
 
 const input = (name: string, more: Partial<EditInput> = {}): EditInput => ({
   name,
@@ -56,5 +64,38 @@ describe("the questions of an edit", () => {
     assert.equal(validateInput(input("n", { check, optional: true }), ""), undefined);
     assert.ok(validateInput(input("n", { check, optional: true }), "x"));
     assert.equal(validateInput(input("n", { check }), "7"), undefined);
+  });
+});
+
+describe("the list of an edit's inputs", () => {
+  const inputs = [
+    input("name"),
+    input("size", { optional: true }),
+    input("unit", { onlyIf: ({ size }) => size !== undefined }),
+  ];
+
+  /** Chooses these items in turn, and then closes the list. */
+  const choosing = (told: Told, ...names: string[]): ListAsker => ({
+    ask: (asked, step) => told.ask(asked, step),
+    async list(listed) {
+      const next = names.shift();
+      return next === "done" ? next : listed.find(({ name }) => name === next);
+    },
+  });
+
+  it("asks only for what is required or chosen, and for what a change calls for", async () => {
+    const told = new Told({ name: { value: "a" }, size: { value: "3" }, unit: { value: "d" } });
+    assert.deepEqual(await askInList(inputs, choosing(told, "done"), {}, new Map()), { name: "a" });
+    assert.deepEqual(await askInList(inputs, choosing(told, "size", "done"), {}, new Map()), {
+      name: "a",
+      size: "3",
+      unit: "d",
+    });
+  });
+
+  it("keeps an answer whose change is canceled, and gives none if it is closed", async () => {
+    const kept = new Map([["name", { value: "a" }]]);
+    assert.deepEqual(await askInList(inputs, choosing(new Told({}), "name", "done"), {}, kept), { name: "a" });
+    assert.equal(await askInList(inputs, choosing(new Told({})), {}, kept), undefined);
   });
 });

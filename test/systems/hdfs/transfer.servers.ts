@@ -216,7 +216,7 @@ describe("checkpoints and copies of a real HDFS", () => {
     await write("from/d/both", "new");
     await write("to/d/both", "old");
     const plan = await planFileCopy(observer, [at("from/d", "read")], at("to"), {}, NEVER);
-    assert.match(planned(plan), /^Copy 2 files.*Nothing is deleted.*Skips 1 existing file/);
+    assert.match(planned(plan), /^Copy 2 files(?!.*Nothing is deleted).*Skips 1 existing file/);
     assert.deepEqual(told(await applyPlan(plan)), [
       `Copied 2 files to /${TOP}/to.`,
       "The checksums match.",

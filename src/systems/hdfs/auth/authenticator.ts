@@ -4,6 +4,8 @@ import type { Endpoint } from "../client/endpoint";
 
 /** Logs in to the NameNodes or the gateway of a connection. It is never asked about another origin. */
 export interface Authenticator {
+  /** True if the field `user` decided who sent the last request. A ticket or a token has a user of its own. */
+  readonly namesUser?: boolean;
   /** Called before each attempt, within its deadline. Rejects with a `Failure`. */
   authorize(request: AuthRequest, signal: AbortSignal): Promise<Authorization>;
 }

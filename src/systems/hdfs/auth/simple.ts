@@ -8,6 +8,7 @@ export class SimpleAuthenticator implements Authenticator {
   private readonly password: CachedSecret;
   private readonly token: CachedSecret;
   private readonly cookies = new SessionCookies();
+  namesUser = true;
 
   constructor(
     private readonly user: string | undefined,
@@ -20,6 +21,7 @@ export class SimpleAuthenticator implements Authenticator {
   async authorize({ endpoint, operation }: AuthRequest): Promise<Authorization> {
     const { user, cookies } = this;
     const [password, token] = await Promise.all([this.password.get(), this.token.get()]);
+    this.namesUser = !token.value;
     const cookie = cookies.get(endpoint);
     return {
       query: token.value ? { delegation: token.value } : user ? { "user.name": user } : {},

@@ -48,7 +48,7 @@ export class Client {
   constructor(
     readonly transport: Transport,
     readonly namenodes: NameNodes,
-    private readonly authenticator: Authenticator,
+    readonly authenticator: Authenticator,
     /** maps announced DataNodes to addresses that can be reached from here */
     readonly hostMap: HostMap = new Map(),
     readonly dataNodes = new DataNodeCheck(),

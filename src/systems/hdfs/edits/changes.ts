@@ -33,7 +33,7 @@ export interface HdfsEditContext {
 export type HdfsEditKind = EditKind<HdfsEditContext>;
 
 /** For an edit that only moves or sets something, so that its question says all. */
-export const OBVIOUSLY_NO_LOSS: Loss = { kind: "nothing", isObvious: true };
+export const OBVIOUSLY_NO_LOSS: Loss = { kind: "nothing", statedBy: "question" };
 
 /** A context that cannot be cancelled, for steps that must be completed. */
 export function uncancelled(context: HdfsEditContext): HdfsEditContext {

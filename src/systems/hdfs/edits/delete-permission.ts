@@ -62,5 +62,6 @@ const denied = (path: Path): Failure =>
   new Failure({
     code: "denied",
     what: text("You do not have permission to delete the contents of {0}.", showPath(path)),
-    fix: text("Ask its owner for permission, or set “user” in the connection to a user who has it."),
+    fix: text("Ask its owner for permission, or connect as another user."),
+    field: "user",
   });

@@ -4,6 +4,7 @@ import { joinSentences, size, type Text, text, verbatim } from "../../../core/te
 import { SEE_CURRENT_STATE } from "../../../core/wording/advice";
 import { type Path, showPath, splitPath } from "../client/path";
 import { type RemoteException, remoteException } from "../client/remote";
+import { explainDenial } from "./denial";
 
 /** Explains the failure of a change. */
 export function changeFailure(error: unknown, path: Path): Failure {
@@ -28,7 +29,7 @@ export function explainChange(error: unknown, path: Path): Failure {
   const failure = asFailure(error, path);
   const remote = remoteException(failure);
   const meaning = remote && explainException(remote, showPath(path));
-  if (meaning) return new Failure({ ...meaning, why: failure.why, cause: remote });
+  if (meaning) return new Failure({ why: failure.why, ...meaning, cause: remote });
   if (!remote || failure.code !== "unknown") return failure;
   return new Failure({ ...failure, what: text("{0} could not be changed.", showPath(path)), cause: remote });
 }
@@ -45,11 +46,7 @@ function explainException({ exception, message }: RemoteException, path: string)
   }
   switch (exception) {
     case "AccessControlException":
-      return {
-        code: "denied",
-        what: text("Permission denied to change {0}.", path),
-        fix: text("Ask its owner for permission, or set “user” in the connection to a user who has it."),
-      };
+      return explainDenial(message, path);
     case "FileAlreadyExistsException":
     case "AlreadyBeingCreatedException":
       return {

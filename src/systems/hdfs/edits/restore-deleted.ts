@@ -1,7 +1,7 @@
 // Moves entries out of the trash for “Restore…”, which overwrites nothing.
 
 import { type Address, child, root } from "../../../core/address";
-import { NO_LOSS } from "../../../core/edits/edit-plan";
+import { ONLY_ADDS } from "../../../core/edits/edit-plan";
 import { Failure, isFailure, orUnknown } from "../../../core/failure";
 import { count, type Text, text } from "../../../core/text";
 import { portion } from "../../../core/wording/quantity";
@@ -110,7 +110,7 @@ function draftMoves(moves: readonly Restoration[]): CheckedDraft<HdfsEditContext
     question: only
       ? text("Restore {0} from the trash?", showPath(only.to))
       : text("Restore {0} entries from the trash?", count(moves.length)),
-    destroys: NO_LOSS,
+    destroys: ONLY_ADDS,
     sideEffects: [],
     writes: [],
     detail: [],

@@ -11,6 +11,7 @@ import type { Transport } from "../client/transport";
 import { parseTarget } from "../tree/target";
 import type { HdfsEditContext, HdfsEditKind } from "./changes";
 import { deletion } from "./delete";
+import { adviseOnUser } from "./denial";
 import { EDITS_OF_HDFS } from "./list";
 import { directoryMaking, moving, renaming } from "./move";
 import { restoring } from "./restore-deleted";
@@ -42,6 +43,7 @@ export const hdfsEdits = (options: HdfsEditOptions, kinds = KINDS): EditSource =
     undo: async (...args) => (await import("./undo/draft-undo")).draftUndo(...args),
     restore: () => import("../transfer/restore-files"),
     withContext: (use, signal, run) => withEditContext(options, use, signal, run),
+    advise: (failure) => adviseOnUser(failure, options.client.authenticator.namesUser === true),
     forget(changed) {
       for (const address of changed) {
         const path = parseTarget(address);

@@ -2,9 +2,9 @@ import type { EditInput, EditOutcome } from "../../../core/contract/edit";
 import { ONLY_ADDS } from "../../../core/edits/edit-plan";
 import { Failure, hasCode } from "../../../core/failure";
 import { findSinglePartitionOwner } from "../../../core/frameworks/kafka-services";
-import { count, plural, type Text, text } from "../../../core/text";
+import { count, joinSentences, plural, type Text, text } from "../../../core/text";
 import { inSense } from "../../../core/wording/in-sense";
-import { checked } from "../../kit/edits";
+import { checked, invalid } from "../../kit/edits";
 import { arePairs, type Pair, parsePairs } from "../../kit/pairs";
 import { addressIn } from "../call-context";
 import { isLed } from "../client/metadata";
@@ -34,7 +34,11 @@ export const topicCreation: KafkaEditKind = {
     const partitions = Number(checked(answers, INPUTS, "partitions") || DEFAULT);
     const replicas = Number(checked(answers, INPUTS, "replicas") || DEFAULT);
     const parsed = parsePairs(checked(answers, INPUTS, "config"), "=");
-    const config = arePairs(parsed) ? parsed.map(convertUnits) : [];
+    const retention = checked(answers, INPUTS, "retention");
+    const others = arePairs(parsed) ? parsed : [];
+    if (retention && others.some((setting) => setting.name === RETENTION))
+      throw invalid(text("Both Retention and Other Settings set {0}. Clear one of them.", RETENTION));
+    const config = [...(retention ? [{ name: RETENTION, value: retention }] : []), ...others].map(convertUnits);
     const topic = { name, partitions, replicas, config };
     const planned = await create(context, topic, true).catch((error: unknown) => {
       throw error instanceof UncertainFailure ? error.failure : error;
@@ -51,10 +55,11 @@ export const topicCreation: KafkaEditKind = {
         ...(owner
           ? [text("{0} uses a topic of this name, and requires one partition and cleanup.policy=compact.", owner)]
           : []),
+        ...(retention && isCompact ? [text("Retention has no effect until cleanup.policy includes “delete”.")] : []),
         ...describeMinIsr(minIsr, would.replicas),
       ],
       writes: [],
-      warnings: [
+      summary: [
         would.partitions > 0 && would.replicas > 0
           ? plural(
               would.partitions,
@@ -66,7 +71,7 @@ export const topicCreation: KafkaEditKind = {
         ...(config.length
           ? [text("Settings: {0}.", config.map(({ name, value }) => `${name}=${value}`).join("; "))]
           : []),
-      ],
+      ].reduce(joinSentences),
       detail: mixesMarks(name)
         ? [text("Metric names do not distinguish “.” from “_”: it is better to use only one of them.")]
         : [],
@@ -98,16 +103,31 @@ const MAX_REPLICAS = 2 ** 15 - 1;
 /** The first version that supports the brokers' defaults (Kafka 2.4). */
 const WITH_DEFAULTS = 4;
 const DEFAULT = -1;
+const RETENTION = "retention.ms";
 
 const INPUTS: readonly EditInput[] = [
   { name: "name", type: "text", label: text("Name"), check: newNameProblem },
   numberInput("partitions", inSense("count", text("Partitions")), MAX_PARTITIONS),
+  {
+    name: "retention",
+    type: "text",
+    label: text("Retention"),
+    help: text("Enter a duration such as {0}.", settingExamples(RETENTION) ?? ""),
+    optional: true,
+    isAdvanced: true,
+    check(answer) {
+      // Kafka would take `7` for milliseconds, and delete every record at once.
+      if (/^\d+$/.test(answer.trim())) return text("Add a unit, as in {0}.", "7 d, 12 h");
+      const parsed = parseSetting(RETENTION, answer);
+      return typeof parsed === "string" ? undefined : parsed;
+    },
+  },
   numberInput("replicas", text("Replication Factor"), MAX_REPLICAS),
   {
     name: "config",
     type: "text",
-    label: text("Settings"),
-    help: text("For example “{0}”.", "retention.ms=3 days; cleanup.policy=compact"),
+    label: text("Other Settings"),
+    help: text("For example “{0}”.", "cleanup.policy=compact; max.message.bytes=5 MB"),
     optional: true,
     isAdvanced: true,
     check(answer) {

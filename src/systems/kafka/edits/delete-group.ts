@@ -30,7 +30,7 @@ import {
   type Verdict,
 } from "./context";
 import { fetchGroupCommits, findCommit, groupResource, isIdle, takesCommits } from "./offsets/commit-offsets";
-import { adviseSinkStop, warnOfHiddenConsumers } from "./offsets/consumer-advice";
+import { adviseSinkStop, groupInUse, warnOfHiddenConsumers } from "./offsets/consumer-advice";
 import { indexCommits } from "./offsets/reset-plan";
 import { assertSameTopics, outdatedPlan } from "./planned-topic";
 import { readCommits } from "./topic-groups";
@@ -164,7 +164,7 @@ function unreadable(id: string, response: Verdict | { readonly failure: Failure 
 }
 
 const hasMembers = (id: string, code: "invalid" | "changed", why: Text | undefined, fix?: Text): Failure =>
-  new Failure({
+  groupInUse(id, {
     code,
     what: text("The group {0} was not deleted: it has members.", shown(id)),
     why,

@@ -76,12 +76,12 @@ export const keyDeletion = <Context extends KeyEditContext, Key extends EditedKe
     const contents = await removal.contents(context, keys);
     const existing = keys.flatMap(({ key }, index) => {
       const content = contents[index];
-      return content ? [text("Deletes {0} ({1}).", shownKey(key), content)] : [];
+      return content ? [text("{0} ({1})", shownKey(key), content)] : [];
     });
     if (one && existing.length === 0) throw gone(one.key);
     const place = removal.namePlace?.(keys);
     const only = one && !other ? text("{0} ({1})", shownKey(one.key), contents[0] ?? "") : undefined;
-    const isObvious = place !== undefined && existing.length === keys.length;
+    const isObvious = existing.length === keys.length;
     return {
       ...(await draftRemoval(removal, context, keys)),
       question:
@@ -91,9 +91,14 @@ export const keyDeletion = <Context extends KeyEditContext, Key extends EditedKe
             ? text("Delete {0}?", shownKey(one.key))
             : text("Delete {0} keys?", count(keys.length)),
       destroys:
-        existing.length > MAX_NAMED_KEYS || (only && isObvious)
+        existing.length > MAX_NAMED_KEYS || (only && place !== undefined)
           ? keysLoss(existing.length, isObvious)
-          : knownLoss(...existing),
+          : knownLoss(
+              text(
+                "Deletes {0}.",
+                existing.reduce((all, next) => text("{0}, {1}", all, next)),
+              ),
+            ),
       sideEffects: [],
       writes: [],
       detail: [],
@@ -249,7 +254,7 @@ export const patternDeletion = <Context extends KeyEditContext, Key extends Edit
     return {
       ...(await draftRemoval(removal, context, targeted, warnings)),
       question: place === undefined ? text("Delete {0}?", subject) : text("Delete {0} from {1}?", subject, place),
-      destroys: keysLoss(keys.length, place !== undefined),
+      destroys: keysLoss(keys.length, true),
       sideEffects: [],
       writes: [],
       detail: [text("Keys that are created later are not deleted.")],

@@ -298,15 +298,13 @@ describe("changing a real HDFS", () => {
         .do("makeDirectory", at(TOP, "closed"), { name: "x" })
         .catch((cause) => cause);
       assert.ok(hasCode(error, "denied"), String(error));
-      assert.match(
-        String(error),
-        /Permission denied to change \/changes\.servers\/closed\/x\..*Permission denied: user=stranger/,
-      );
+      assert.match(String(error), /stranger may not write to \/changes\.servers\/closed, which \S+ owns\. Ask/);
       const outcome = await stranger.do("setPermission", at(TOP, "closed"), { mode: "777" });
       assert.deepEqual(
-        outcome.failed.map(({ code }) => code),
-        ["denied"],
+        outcome.failed.map(({ code, field }) => [code, field]),
+        [["denied", "user"]],
       );
+      assert.match(String(outcome.failed[0]), /stranger may not change \S+closed: only its owner may/);
       assert.deepEqual(outcome.done, []);
     } finally {
       await stranger.close();

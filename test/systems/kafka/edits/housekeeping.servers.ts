@@ -170,9 +170,9 @@ describe("Kafka housekeeping", () => {
           topic,
           "retention.ms",
           "1 d",
-          /older than 1 d\. .* 2 records of 3 are already older\. Up to 1 record per group .* by housekeeping-loss\./,
+          /older than 1 d: now up to 2 of 3\. Up to 1 record per group .* by housekeeping-loss\./,
         ],
-        [topic, "retention.ms", "9 d", /No records are due/],
+        [topic, "retention.ms", "9 d", /none yet/],
         [topic, "retention.bytes", "10 B", /Already over the limit: \d+ B of \d+ B/],
         [
           topic,
@@ -180,7 +180,7 @@ describe("Kafka housekeeping", () => {
           "compact",
           /newest record of each key.* up to 3 records\. The amount of data lost is unknown/,
         ],
-        [compact, "cleanup.policy", "default", /older than 1 d\. .* 2 records of 3 are already older\./],
+        [compact, "cleanup.policy", "default", /older than 1 d: now up to 2 of 3\./],
         [compact, "retention.ms", "1 h", /no effect.*Nothing is deleted/],
         [compact, "delete.retention.ms", "1 h", /tombstones sooner/],
       ] as const)

@@ -1,6 +1,6 @@
 import type { Loss } from "../../../../core/contract/edit";
 import type { UndoNeed } from "../../../../core/contract/undo";
-import { knownLoss, obviousLoss } from "../../../../core/edits/edit-plan";
+import { knownLoss, ONLY_ADDS, obviousLoss } from "../../../../core/edits/edit-plan";
 import { noUndo, UNDO_FROM_STATE } from "../../../../core/edits/undo";
 import { plural, size, type Text, text } from "../../../../core/text";
 import type { FileStatus } from "../../client/path";
@@ -60,6 +60,7 @@ export function uploadLoss({ files, replaced }: UploadPlan): Loss {
         ]
       : []),
   );
+  if (loss.kind === "nothing") return ONLY_ADDS;
   // The question counts the replaced files.
   return loss.kind === "known" && deleted.length + leftovers.length === 0 ? obviousLoss(loss.what[0]) : loss;
 }

@@ -97,7 +97,7 @@ export async function draftUpload(
     ],
     writes: [],
     warnings: [...(await checkSpaceQuota(context, target, plan)), ...skippedText(plan.leftOut)],
-    detail: [...(destroys.kind === "known" && destroys.isObvious ? destroys.what : []), ...formatDetail(plan)],
+    detail: [...(destroys.kind === "known" && destroys.statedBy ? destroys.what : []), ...formatDetail(plan)],
     button: plan.replaced.length ? text("Upload and Replace") : text("Upload"),
     review: reviewList(words.review, lines),
     async run(now, progress, copy) {

@@ -103,7 +103,7 @@ export async function draftSetting(
       ...listSideEffects(name, after),
     ],
     writes: [],
-    detail: [text("Now: {0}.", currentText(setting)), text("The other settings do not change.")],
+    detail: [text("Now: {0}.", currentText(setting))],
     button: text("Change Configuration"),
     async run(now, _progress, copy) {
       const refused = notChanged(topic.name);

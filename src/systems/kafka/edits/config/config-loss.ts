@@ -80,21 +80,22 @@ function readRetentionLimit(config: Config, setting: string): bigint | undefined
 }
 
 async function byAge(context: KafkaEditContext, topic: Topic, maxAge: bigint): Promise<Effect> {
-  const rule = text("Kafka will delete records older than {0}.", formatSetting("retention.ms", String(maxAge)));
+  const limit = formatSetting("retention.ms", String(maxAge));
+  const rule = text("Kafka will delete records older than {0}.", limit);
   const at = greater(BigInt(Date.now()) - maxAge, 0n);
   const cuts = await context
     .look((cluster) => fetchCuts(cluster, topic, { before: "time", at }))
     .catch(orFailure(context.signal));
   if (isFailure(cuts)) return { what: [rule], unknown: cuts.what };
   const { deleted, stored } = recordsIn(cuts);
-  if (!deleted) return { what: [rule, text("No records are due for deletion now.")] };
-  const amount = plural(
-    deleted,
-    "Up to 1 record of {1} is already older.",
-    "Up to {0} records of {1} are already older.",
+  if (!deleted) return { what: [text("Kafka will delete records older than {0}: none yet.", limit)] };
+  const amount = text(
+    "Kafka will delete records older than {0}: now up to {1} of {2}.",
+    limit,
+    count(deleted),
     count(stored),
   );
-  return { what: [rule, amount, ...unreadTexts(cuts, await topicGroups(context, [topic.name]))] };
+  return { what: [amount, ...unreadTexts(cuts, await topicGroups(context, [topic.name]))] };
 }
 
 async function bySize(context: KafkaEditContext, topic: Topic, maxBytes: bigint, isRemote: boolean): Promise<Effect> {
@@ -112,7 +113,7 @@ async function bySize(context: KafkaEditContext, topic: Topic, maxBytes: bigint,
   const amount = excess
     ? text("Already over the limit: {0} of {1}.", size(excess), size(stored))
     : text("No partition exceeds it now.");
-  return { what: [rule, amount] };
+  return { what: [joinSentences(rule, amount)] };
 }
 
 async function byCompaction(context: KafkaEditContext, topic: Topic): Promise<Effect> {

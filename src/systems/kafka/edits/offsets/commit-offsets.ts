@@ -25,7 +25,7 @@ import type { Fields, Struct } from "../../client/protocol/schema";
 import { type KafkaEditContext, namingAcl, notDone, refusal, UncertainFailure } from "../context";
 import { assertSameTopics } from "../planned-topic";
 import { noteChanges, noteSettled, type OffsetChange } from "../undo/notes";
-import { adviseSinkStop } from "./consumer-advice";
+import { adviseSinkStop, groupInUse } from "./consumer-advice";
 import { formatPartition } from "./offset-text";
 import { indexCommits, type Move, type PartitionOffsets, type ResetTo } from "./reset-plan";
 
@@ -355,7 +355,7 @@ export async function idleGroup(
 ): Promise<GroupState> {
   const group = await readGroup(context, id);
   if (isEmpty(group)) return group;
-  throw new Failure({
+  throw groupInUse(id, {
     code,
     what: text("The offsets of {0} were not reset: the group is not empty.", shown(id)),
     why: plural(
@@ -366,7 +366,7 @@ export async function idleGroup(
     ),
     fix:
       adviseSinkStop(group.members) ??
-      text("Stop its consumers first: they would continue from their current positions and overwrite the new offsets."),
+      text("Stop its consumers first. One that was killed remains a member until its session times out."),
   });
 }
 

@@ -1,6 +1,8 @@
 // What the edits of a group say about its consumers: how to stop them, and what Kafka cannot tell about them.
 
 import { shown } from "../../../../core/bytes";
+import { StillInUse } from "../../../../core/edits/still-in-use";
+import type { FailureParts } from "../../../../core/failure";
 import { findSinkOfClient, findSinkOfGroup } from "../../../../core/frameworks/consumer-groups";
 import { type Text, text } from "../../../../core/text";
 import { abbreviateNames } from "../../../../core/wording/abbreviate-names";
@@ -49,3 +51,9 @@ export async function warnOfGoodRecord(context: KafkaEditContext, group: string)
     ),
   ];
 }
+
+export const WAITING: Text = text("Waiting for the group to become empty.");
+
+/** Refuses an edit that needs an empty group. */
+export const groupInUse = (id: string, parts: FailureParts): StillInUse =>
+  new StillInUse({ question: text("Wait for the consumers of {0} to stop?", shown(id)), step: WAITING }, parts);

@@ -11,7 +11,7 @@ import { addressIn } from "../../call-context";
 import type { Member } from "../../client/group-details";
 import { type KafkaEditContext, notDone } from "../context";
 import { commitMoves, type GroupState, isEmpty, JoinedFailure, readGroup } from "./commit-offsets";
-import { adviseSinkStop } from "./consumer-advice";
+import { adviseSinkStop, WAITING } from "./consumer-advice";
 import type { Move } from "./reset-plan";
 
 /** Milliseconds between two reads of the group. A supervisor may leave it empty only for a moment. */
@@ -44,8 +44,6 @@ export function describeWait({ members }: GroupState): Pick<EditPlan, "summary" 
     ],
   };
 }
-
-const WAITING = text("Waiting for the group to become empty.");
 
 /** @param planned the group as the user saw it in the plan */
 function describeStep({ members }: GroupState, planned: GroupState): Text {

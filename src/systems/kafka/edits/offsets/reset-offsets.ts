@@ -29,15 +29,19 @@ export const offsetReset: KafkaEditKind = {
   async form(context, addresses) {
     const { group } = singleTarget(addresses, "group");
     const { commits } = await idleGroup(context, group, "invalid");
-    return [topicInput([...commits.keys()].sort()), ...resetInputs("each")];
+    return [...(commits.size === 1 ? [] : [topicInput([...commits.keys()].sort())]), ...resetInputs("each")];
   },
 
   async draft(context, addresses, answers) {
     const { group: id } = singleTarget(addresses, "group");
     const aim = parseResetTo(answers);
-    const topic = typed(answers, "topic");
-    assertUsable(topic, topic === "" ? undefined : topicNameProblem(topic));
+    const chosen = typed(answers, "topic");
+    assertUsable(chosen, chosen === "" ? undefined : topicNameProblem(chosen));
     const group = await idleGroup(context, id, "invalid");
+    const [only = "", other] = group.commits.keys();
+    // The form does not ask for a group's only topic. A partition without a commit would follow auto.offset.reset, so
+    // it is reset too, except by a shift, which has nothing to start from there.
+    const topic = answers.topic === undefined && !other && aim.to !== "shift" ? only : chosen;
     const standings = await context.look((cluster) => fetchPartitionOffsets(cluster, group, topic, aim));
     if (!standings.length) throw invalid(text("{0} has no committed offsets: choose a topic.", shown(id)));
     const plan = planReset(aim, standings);
@@ -144,7 +148,7 @@ export const resetInputs = (partitions: "one" | "each"): readonly EditInput[] =>
         detail: text("All retained records are read again."),
       },
       { value: "latest", label: text("Latest"), detail: text("Only new records are read.") },
-      { value: "time", label: text("Date and time"), detail: text("The first record at or after that time.") },
+      { value: "time", label: text("Time"), detail: text("The first record at or after that time.") },
       {
         value: "offset",
         label: text("Specific offset"),

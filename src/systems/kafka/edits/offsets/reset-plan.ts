@@ -185,7 +185,9 @@ export function aimText(aim: ResetTo): Text {
 export function listWarnings({ moves, unknown }: ResetPlan): readonly Text[] {
   const bounded = moves.filter((move) => move.bounded).length;
   const repeated = moves.reduce((sum, { now, then }) => sum + greater((now ?? then) - then, 0n), 0n);
+  const added = moves.filter(({ now }) => now === undefined).length;
   return [
+    ...(added ? [plural(added, "1 partition gets its first commit.", "{0} partitions get their first commit.")] : []),
     ...(repeated
       ? [plural(repeated, "Up to 1 record will be read again.", "Up to {0} records will be read again.")]
       : []),

@@ -307,7 +307,7 @@ describe("uploading to a real HDFS", () => {
         outcome.failed.map(({ code }) => code),
         ["denied"],
       );
-      assert.match(outcome.failed[0]?.message ?? "", /Permission denied: user=stranger/);
+      assert.match(outcome.failed[0]?.message ?? "", /stranger may not write to/);
       assert.deepEqual(await names(`/${TOP}/closed`), []);
       await files.mkdir(TOP, "quota");
       await fetch(`${hdfs.url}/webhdfs/v1/${TOP}/quota?op=SETQUOTA&namespacequota=1&user.name=hdfs`, { method: "PUT" });

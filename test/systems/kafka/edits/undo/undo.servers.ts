@@ -295,7 +295,7 @@ describe("the undo of Kafka's edits", () => {
       await tools.produce(topic, [{ value: "old", timestamp: `${Date.now() - 20 * 86_400_000}` }]);
       const back = await planUndoOf(longer);
       assert.ok(!isRoutine(back));
-      assert.match(planned(back), /older than 10 d\. Up to 1 record of 1 is already older/);
+      assert.match(planned(back), /older than 10 d: now up to 1 of 1/);
       assert.doesNotMatch(planned(back), /come back/);
     });
   });
