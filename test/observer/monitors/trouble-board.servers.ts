@@ -79,7 +79,7 @@ describe("the trouble of a profile", () => {
     await shows(forAll("click to check"));
     assert.deepEqual([await readUses(), isPolling()], [uses, false]);
     (await observer.monitors()).locks.subscribe(REDIS, { intervalMs: 1_000, listener: () => {} });
-    await shows([...forAll("click to check").slice(0, 2), "locks: 2 leaked"]);
+    await shows(["lag: click to check", "locks: 2 leaked"]);
     assert.notDeepEqual(await readUses(), uses);
   });
 
