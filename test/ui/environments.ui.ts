@@ -6,6 +6,7 @@ import { servers } from "../../dev/servers/shared";
 import { eventually } from "../support/eventually";
 import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
 import { assertAccessible } from "../workbench/accessibility";
+import { chooseFromMenu } from "../workbench/pointer";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import { SearchPanel } from "./search-panel";
@@ -134,7 +135,8 @@ describe("the profile of a page", () => {
 
   it("keeps the tab of a directory, and the filter of its rows", async () => {
     await open("hdfs/data/shop/warehouse/orders");
-    await panel.frame.getByRole("tab", { name: /^Rows/ }).click();
+    await workbench.page.locator(".monaco-list-row.selected", { hasText: "orders" }).click({ button: "right" });
+    await chooseFromMenu(workbench.page, "Open as Table");
     const box = () => panel.frame.getByRole("textbox", { name: /^Search All Rows/ });
     await box().fill("2026-08");
     await box().press("Enter");
@@ -143,6 +145,29 @@ describe("the profile of a page", () => {
     await eventually("the filter", async () => (await box().inputValue()) === "2026-08");
     await workbench.runCommand("View: Move Editor into Right Group");
     await workbench.picture("profile-narrow");
+  });
+
+  it("repeats a search on the other server, also in a tab that is already open", async () => {
+    for (const [name, client] of Object.entries({ local, staging }))
+      await client.mset(`bike:red-${name}`, 1, `bike:blue-${name}`, 2);
+    await open("redis/0/bike:/");
+    await workbench.page.locator(".monaco-list-row.selected .monaco-icon-label", { hasText: "bike:" }).click();
+    for (const color of ["red", "blue"]) {
+      await workbench.page.locator(".tab", { hasText: "local › bike:" }).click();
+      await hasChip("local editable");
+      const box = panel.frame.locator(".toolbar .filter input");
+      await box.fill(`*${color}*`);
+      await box.press("Enter");
+      await switchTo("staging › cache");
+      await panel.has(color, (rows) => rows.length === 1 && `${rows}`.includes(`${color}-staging`));
+    }
+  });
+
+  it("leads from one profile's Overview to another's", async () => {
+    await workbench.runCommand("View: Close All Editors");
+    await workbench.runCommand("Cluster Observer: Open Overview", "local");
+    await switchTo("files");
+    await hasChip("files read-only");
   });
 
   it("starts no profiler in the other profile", async () => {

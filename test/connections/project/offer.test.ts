@@ -92,6 +92,14 @@ describe("the offer of a project's servers", () => {
 
   const LOCAL = { system: "redis", url: "redis://localhost:6380" };
 
+  it("updates the connection when another Spring profile becomes active", async () => {
+    const window = openWindow();
+    const files = { "application.yml": spring(6379), "application-laptop.yml": spring(6390) };
+    await window.accept(files);
+    await window.accept({ ...files, "application.properties": "spring.profiles.active=laptop" });
+    assert.deepEqual(await window.logins(), ["localhost:6390"]);
+  });
+
   it("becomes a read-only profile that survives a reload, with the password in secret storage only", async () => {
     const first = openWindow();
     await first.accept(service("cache", 6380, "pw-one"));
