@@ -238,7 +238,7 @@ describe("a project with files for staging and production", () => {
     mkdirSync(WORKSPACE, { recursive: true });
     for (const [name, one] of Object.entries(ports))
       writeFileSync(join(WORKSPACE, name), `REDIS_URL=redis://127.0.0.1:${one}\n`);
-    workbench = await useSharedWindow();
+    workbench = await useSharedWindow({ settings: { "clusterObserver.singleTree": true } });
     await workbench.showContainer();
     offer = new TreeView(workbench.page, "This Project");
   });
@@ -258,6 +258,7 @@ describe("a project with files for staging and production", () => {
 
   it("lists them unchecked, and connects without them", async () => {
     assert.equal(await (await findBox()).getAttribute("aria-checked"), "false");
+    assert.equal((await offer.find(["development"])).description, `Redis 127.0.0.1:${servers().redis.port}`);
     await workbench.picture("offer-environments");
     await connect();
     await workbench.panelFrame().locator(".profile-chip", { hasText: "shop" }).waitFor();

@@ -47,10 +47,14 @@ export function PageHeader({ heading, tabs, more, children, drawTime, onAction, 
         </h1>
         {switcher ? drawIcon(switcher) : null}
         {badge ? <span class="heading-badge text">{visibleText(badge)}</span> : null}
-        {profiles?.map((chip) => (
-          <ProfileBadge key={chip.name} chip={chip} onSwitch={() => onAction?.(SWITCH_PROFILE)} />
-        ))}
       </div>
+      {profiles?.length ? (
+        <div class="heading-profiles">
+          {profiles.map((chip) => (
+            <ProfileBadge key={chip.name} chip={chip} onSwitch={() => onAction?.(SWITCH_PROFILE)} />
+          ))}
+        </div>
+      ) : null}
       <div class="heading-buttons">
         {children}
         {primary ? (

@@ -36,6 +36,7 @@ const frame: Frame = {
     name: "cart:2043:items",
     icon: "list-ordered",
     badge: "List",
+    profiles: [{ name: "staging", access: "editable", color: "yellow", switchLabel: "Open in Another Profile…" }],
     primary: { id: "add", label: "Add Element…" },
     facts: [
       { text: "{0} elements", value: "5" },
@@ -174,7 +175,12 @@ describe("the frame of a page", () => {
     ] as const) {
       await panel.theme(theme);
       await panel.page.setViewportSize({ width, height });
-      for (const part of [find(".heading-facts .toned"), button("Add Element…"), button("Retry 5 Jobs…")])
+      for (const part of [
+        find(".heading-facts .toned"),
+        find(".profile-chip"),
+        button("Add Element…"),
+        button("Retry 5 Jobs…"),
+      ])
         await eventually(
           `${part} in ${theme}`,
           () => part.boundingBox(),

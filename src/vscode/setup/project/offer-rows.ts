@@ -41,7 +41,7 @@ export const buildOfferRows = (
   checked: ReadonlySet<string>,
 ): TreeItem[] => [
   ...(servers.length || environments.length ? [buildActionRow(servers)] : []),
-  ...servers.map(buildServerRow),
+  ...(environments.length ? joinServerRows(servers) : servers.map(buildServerRow)),
   ...environments.map((one) => buildEnvironmentRow(one, checked.has(one.key))),
   ...unpublished.flatMap(buildUnpublishedRows),
 ];
@@ -74,6 +74,21 @@ function buildServerRow({ candidate, replaces }: OfferedServer): TreeItem {
     tooltip: [candidateLabel(candidate), ...moved, ...new Set(sources.map(sourceLabel)), ...notes].join("\n"),
     command: sources[0] && buildOpenCommand(sources[0].file),
   };
+}
+
+/** VS Code opens the view with room for four rows, so new servers share one, and the check boxes stay in sight. */
+function joinServerRows(servers: readonly OfferedServer[]): TreeItem[] {
+  const rows = servers.map(buildServerRow);
+  if (!rows.length || servers.some(({ replaces }) => replaces)) return rows;
+  return [
+    {
+      label: l10n.t("development"),
+      description: rows.map(({ label }) => label).join(", "),
+      iconPath: new ThemeIcon("check"),
+      tooltip: rows.map(({ tooltip }) => tooltip).join("\n\n"),
+      command: rows[0]?.command,
+    },
+  ];
 }
 
 function buildEnvironmentRow({ key, name, candidates }: ProjectEnvironment, isChecked: boolean): TreeItem {
