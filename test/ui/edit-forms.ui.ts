@@ -9,6 +9,7 @@ import { eventually } from "../support/eventually";
 import { Tools } from "../systems/kafka/tools";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { type SharedWorkbench, useSharedWindow, WORKSPACE } from "../workbench/shared-window";
+import { SearchPanel } from "./search-panel";
 
 const NAME = "edit-forms";
 const MINUTE = 60_000;
@@ -99,6 +100,25 @@ describe("the forms of edits, and their ways on after a refusal", () => {
     await workbench.dismiss("were reset");
     const [committed] = await admin.fetchOffsets({ groupId: NAME, topics: [NAME] });
     assert.equal(committed?.partitions.find(({ partition }) => partition === 0)?.offset, "2");
+  });
+
+  it("takes the same time in the range of the topic's page", async () => {
+    const panel = new SearchPanel(workbench);
+    await workbench.runCommand("Kafka: Browse Records…");
+    await answer("Browse Records: dev › kafka", NAME);
+    await panel.has("all records", (rows) => rows.length === 3);
+    await panel.frame.getByRole("button", { name: /^Range/ }).click();
+    await panel.frame
+      .getByRole("group", { name: "Range" })
+      .getByRole("combobox")
+      .first()
+      .selectOption({ label: "Time…" });
+    await workbench.picture("edit-forms-range");
+    const time = panel.frame.getByRole("textbox", { name: "From: Time" });
+    await time.fill("100 min ago");
+    await time.press("Tab");
+    await panel.has("the newest record", (rows) => rows.length === 1);
+    await workbench.runCommand("View: Close All Editors");
   });
 
   it("finishes a denied upload as another user, with the same file", async () => {
