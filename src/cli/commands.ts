@@ -169,7 +169,7 @@ const TABLE = {
       record: "record Redis' locks while the command runs, or with --for; slows the server",
       "for DURATION": "sample or record for this long; with a command, its time limit",
       check: "exit with 4 if a lock is in a bad state, or the recording has a finding",
-      strict: "with --check: exit with 4 for a deadlock in ZooKeeper too",
+      strict: "with --check: also fail for a deadlock in ZooKeeper, lock-not-released and lock-unsafe",
       ...ignore("lock-leaked:leader"),
       ...COMMON,
     },
