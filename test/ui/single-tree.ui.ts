@@ -189,6 +189,9 @@ describe("the default sidebar", () => {
     await click("staging", "Locks");
     await showsTab(/^Lock Status: staging/);
     await says(["staging", "Locks"], /1 leaked/);
+    await says(["staging", "Consumer Lag"], /^kafka not checked$/);
+    await click("staging", "Consumer Lag");
+    await showsTab(/^Consumer Lag: staging › Kafka/);
   });
 
   it("goes to an address below a collapsed profile", async () => {
@@ -199,5 +202,16 @@ describe("the default sidebar", () => {
     await selects("motto");
     await redis.set("news", "1");
     await view.find(["staging", "Redis", "db0", "news"]);
+  });
+
+  it("welcomes a user without profiles, and expands the first connection", async () => {
+    await workbench.runCommand("View: Close All Editors");
+    await workbench.setUserSetting("clusterObserver.profiles", []);
+    await view.pane.locator(".welcome-view-content .monaco-button", { hasText: "Add Connection" }).click();
+    await workbench.quickInput.asks("Add Connection");
+    await workbench.quickInput.type(server.url);
+    await workbench.quickInput.says(`${server.port}`);
+    await workbench.quickInput.accept();
+    await shows("Overview", "Consumer Lag", "Locks", "Redis", "db0", "Channels");
   });
 });

@@ -2,9 +2,10 @@ import { l10n, ThemeColor, ThemeIcon, TreeItem } from "vscode";
 import type { Profile } from "../../connections/profile";
 import { connectionAddress } from "../../core/address";
 import { same } from "../../core/collections/same";
+import type { Connection } from "../../core/contract/system";
 import { text } from "../../core/text";
 import { overview } from "../../features/features";
-import type { TroubleSummary, TroubleTopic } from "../../features/trouble/summary";
+import type { TroubleSummary } from "../../features/trouble/summary";
 import { findSystem, offering } from "../../systems/index";
 import type { ClusterView } from "./cluster-view";
 import { formatAge } from "./items";
@@ -35,7 +36,7 @@ export class PageRows {
   private readonly shown = new WeakMap<Profile, readonly PageRow[]>();
 
   constructor(
-    private readonly profiles: TreeServices["profiles"],
+    private readonly services: TreeServices,
     private readonly views: readonly ClusterView[],
     private readonly trouble: TroubleRows,
   ) {}
@@ -52,7 +53,7 @@ export class PageRows {
   /** Updates the rows. Returns those that look different, or undefined if some have come or gone. */
   takeChanged(): PageRow[] | undefined {
     const changed: PageRow[] = [];
-    for (const profile of this.profiles.all) {
+    for (const profile of this.services.profiles.all) {
       const before = this.shown.get(profile)?.map(({ content }) => content);
       if (!before) continue;
       const rows = this.list(profile);
@@ -71,18 +72,26 @@ export class PageRows {
     const ages = this.views.flatMap(({ system, tree: { stale } }) =>
       stale?.name === profile.name ? formatAge({ ...stale, name: system.title }) : [],
     );
-    const find = (topic: TroubleTopic) => this.trouble.findSummary(profile, topic);
-    const summaries = [
-      find("lag") ?? summarizeUnchecked(profile, "lag"),
-      find("jobs"),
-      find("locks") ?? summarizeUnchecked(profile, "locks"),
-    ];
+    const jobs = this.trouble.findSummary(profile, "jobs");
+    const summaries = [this.summarize(profile, "lag"), jobs, this.summarize(profile, "locks")];
     return [{ topic: "overview", ages }, ...summaries.filter((summary) => summary !== undefined)];
+  }
+
+  /** Undefined if no connection of the profile has that page. */
+  private summarize(profile: Profile, topic: "lag" | "locks"): TroubleSummary | undefined {
+    const usual = findUsualConnection(profile, topic);
+    if (!usual) return undefined;
+    const target = { connection: connectionAddress(usual) };
+    const found = this.trouble.findSummary(profile, topic);
+    if (!found) return { topic, level: "unknown", words: [text("not checked")], gaps: [], target };
+    // “kafka not checked” leads to Kafka, and not to the Redis that happens to be open.
+    const isCalm = found.target.id === undefined && !found.target.trace;
+    return isCalm && this.services.observer.state(usual).state === "closed" ? { ...found, target } : found;
   }
 
   /** The only profile has no row, so this one shows its name, color and access, and has its menu. */
   private buildOverviewItem(profile: Profile, ages: readonly string[]): TreeItem {
-    const own = this.profiles.all.length === 1 ? profileItem(profile) : undefined;
+    const own = this.services.profiles.all.length === 1 ? profileItem(profile) : undefined;
     const item = new TreeItem(l10n.t("Overview"));
     item.description = [...ages, ...(own ? [profile.name, own.description] : [])].join(" · ");
     item.tooltip = [item.label, item.description].filter(Boolean).join(" · ");
@@ -94,11 +103,8 @@ export class PageRows {
   }
 }
 
-/** Undefined if no connection of the profile has that page. */
-function summarizeUnchecked({ connections }: Profile, topic: "lag" | "locks"): TroubleSummary | undefined {
+/** The connection whose page users expect. For lag, a broker precedes Redis. */
+function findUsualConnection({ connections }: Profile, topic: "lag" | "locks"): Connection | undefined {
   const all = offering(topic, connections);
-  const usual = topic === "lag" ? all.find(({ system }) => !findSystem(system)?.offers?.lag?.subject) : undefined;
-  const connection = usual ?? all[0];
-  const target = connection && { connection: connectionAddress(connection) };
-  return target && { topic, level: "unknown", words: [text("not checked")], gaps: [], target };
+  return all.find(({ system }) => topic !== "lag" || !findSystem(system)?.offers?.lag?.subject) ?? all[0];
 }

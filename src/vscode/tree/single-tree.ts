@@ -56,7 +56,7 @@ export class SingleTree implements TreeDataProvider<AnyRow>, Disposable {
       },
     });
     this.pane = view;
-    this.pages = new PageRows(services.profiles, views, trouble);
+    this.pages = new PageRows(services, views, trouble);
     this.startChecks = trouble.showIn(view, getProfile);
     const repaintPages = () => void this.repaintPages();
     this.subscriptions = [
