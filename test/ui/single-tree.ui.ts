@@ -98,6 +98,7 @@ describe("the default sidebar", () => {
       await eventually(`${folder} to expand`, async () => (await view.find([system, folder])).expanded === true);
     }
     await panel.frame.getByText("cart:ada").waitFor();
+    await view.pane.locator(".monaco-list:focus .monaco-list-row.focused", { hasText: "db0" }).waitFor();
     await view.press("Collapse All");
   });
 

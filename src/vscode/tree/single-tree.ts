@@ -38,6 +38,7 @@ export class SingleTree implements TreeDataProvider<AnyRow>, Disposable {
   private readonly pages: PageRows;
   private readonly subscriptions: readonly Disposable[];
   private readonly startChecks: (profile: Profile) => void;
+  private isRepaintDue = false;
 
   constructor(
     private readonly views: readonly ClusterView[],
@@ -71,7 +72,7 @@ export class SingleTree implements TreeDataProvider<AnyRow>, Disposable {
         ...one.showIn(view),
         { dispose: one.overlay.onDidChange(() => this.updateBadge()) },
         { dispose: one.tree.onDidChangeAge(repaintPages) },
-        one.tree.onDidChangeTreeData((rows) => this.changed.fire(rows)),
+        one.tree.onDidChangeTreeData((rows) => (rows ? this.changed.fire(rows) : this.repaintAll())),
       ]),
     ];
   }
@@ -123,6 +124,19 @@ export class SingleTree implements TreeDataProvider<AnyRow>, Disposable {
 
   private setExpanded(profile: Profile | undefined, isExpanded: boolean): void {
     if (profile) for (const { tree } of this.views) tree.setProfileExpanded(profile.id, isExpanded);
+  }
+
+  /**
+   * After a change of the profiles, each system's tree asks for this. VS Code would delay all but the first of these
+   * repaints, and lose a row that is being revealed by then.
+   */
+  private repaintAll(): void {
+    if (this.isRepaintDue) return;
+    this.isRepaintDue = true;
+    queueMicrotask(() => {
+      this.isRepaintDue = false;
+      this.changed.fire(undefined);
+    });
   }
 
   private async repaintPages(): Promise<void> {
