@@ -190,7 +190,7 @@ describe("Redis streams, job queues, reports and channels in the workbench", () 
     await workbench.dialog("Allow Editing");
     assert.match(
       await workbench.dialog("Retry"),
-      /Retry 2 jobs\?\s*They return to the queue “invoices”\.\s*The last error/,
+      /Retry 2 jobs\?\s*This cannot be undone.*\s*They return to the queue “invoices”\.\s*The last error/,
     );
     await workbench.notification("2 jobs were queued again.");
     assert.equal(await ask("LRANGE", "bull:invoices:wait", "0", "1"), "8\n3");
@@ -233,7 +233,7 @@ describe("Redis streams, job queues, reports and channels in the workbench", () 
     await workbench.quickInput.answer("worker-2");
     assert.match(await workbench.dialog("Claim"), /Give 2 entries to worker-2\?\s*worker-2 is not notified/);
     await tab(/^worker-2\s*2/).click();
-    await panel.shows("the claimed entries", (rows) => /^\d+-3,\d+-12$/.test(rows.map(({ verdict: id }) => id).join()));
+    await panel.shows("the claimed entries", (rows) => /^\d+-3,\d+-12$/.test(rows.map(({ group: id }) => id).join()));
     await assertAccessible(panel.frame);
     await panel.press("Acknowledge All (2)…");
     await workbench.dialog("Acknowledge");
