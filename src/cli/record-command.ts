@@ -6,9 +6,15 @@ import type { Address } from "../core/address";
 import { throwIfAborted } from "../core/deadline";
 import { errorMessage } from "../core/failure";
 import { createRenderer } from "../core/text";
+import { isStrictRule } from "../features/locks/recording/snapshot";
 import { explainUnknownHolder } from "../features/locks/recording/unknown-holders";
 import type { LockRecordings } from "../observer/monitors/lock-recordings";
-import { type ApiRecording, apiLockFindings, apiRecording } from "../observer/operations/lock-recording";
+import {
+  type ApiRecording,
+  apiLockFindings,
+  apiRecording,
+  withRecordedAges,
+} from "../observer/operations/lock-recording";
 import { OPERATIONS } from "../observer/operations/operations";
 import { resolveLink } from "../observer/operations/run";
 import { withQuestionMark } from "../observer/operations/run-in-scope";
@@ -36,7 +42,7 @@ const render = createRenderer("commandLine");
 
 export async function runRecording(context: CommandContext): Promise<number> {
   const { target, io, terminal, progress } = context;
-  const { program, format, sampleMs, isStrict } = context.invocation;
+  const { program, format, sampleMs, isCheck, isStrict } = context.invocation;
   const address = resolveLink(target.link, OPERATIONS.locks.target, target.frontEnd);
   const recordings = await startRecording(context, address);
   const stopAnnouncing = announce(context, recordings, address);
@@ -62,11 +68,14 @@ export async function runRecording(context: CommandContext): Promise<number> {
     if (!state) throw new Error("There is no recording.");
     const doubt = explainUnknownHolder(state.recording, (id) => recordings.timeline(address, id));
     const result = {
-      ...joinResults(await readAtEnd(context), apiRecording(state, render)),
+      ...joinResults(withRecordedAges(await readAtEnd(context), state), apiRecording(state, render)),
       ...(doubt && { hint: render(doubt) }),
     };
     printReport(context, result);
-    const reasons = checkLockFindings(result.recording);
+    const findings = result.recording.findings.filter(({ rule }) => isStrict || !isStrictRule(rule));
+    const reasons = checkLockFindings({ findings });
+    if (isCheck && checkLockFindings(result.recording).length > reasons.length)
+      printWarning("hint", "lock-not-released and lock-unsafe fail the check only with --strict.", terminal);
     const code = context.judge(result, [...reasons, ...checkLocks(result, isStrict)]);
     if (io.signal.aborted) {
       await Promise.all([io.stdout, io.stderr].map((stream) => flush(stream, AbortSignal.timeout(FLUSH_MS))));
@@ -112,7 +121,8 @@ function announce(
     if (!state) return;
     for (const finding of apiLockFindings(state.recording.findings, state.database, render)) {
       const name = nameLockFinding(finding);
-      if (announced.has(name) || announced.size >= MAX_ANNOUNCED) continue;
+      // A release may still clear a finding of the strict rules.
+      if (isStrictRule(finding.rule) || announced.has(name) || announced.size >= MAX_ANNOUNCED) continue;
       announced.add(name);
       progress.clear();
       printWarning("warning", `${name}: ${finding.text}`, terminal);

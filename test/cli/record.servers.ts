@@ -90,6 +90,27 @@ describe("locks --record", () => {
     assert.match(stderr, /Check failed: lock-expired-in-use on lock:stock/);
   });
 
+  it("fails for an unsafe acquisition only with --strict", async () => {
+    const work = async () => [
+      await client.setnx("lock:seat", 1),
+      await client.expire("lock:seat", 600),
+      await client.del("lock:seat"),
+    ];
+    const { code, stdout, stderr } = await record([url, "--check"], work);
+    assert.match(stdout + stderr, /lock-unsafe: lock:seat.*NX PX.*only with --strict/s);
+    assert.deepEqual([code, (await record([url, "--check", "--strict"], work)).code], [0, 4]);
+  });
+
+  it("gives an open hold the age that it has recorded", async () => {
+    const result = await record([url, "--json"], async () => {
+      await client.set("lock:seat", randomUUID(), "EX", 600, "NX");
+      await delay(300);
+      await client.get("lock:seat");
+    });
+    const { locks, recording } = parse(result);
+    assert.ok(Math.min(locks[0]?.heldForMs ?? 0, recording.rows[0]?.longestMs ?? 0) >= 290, result.stdout);
+  });
+
   it("prints rows as lines, and fails only with --check", async () => {
     const { code, stdout, stderr } = await record([url, "--jsonl"], holdTooLong);
     assert.deepEqual([code, JSON.parse(stdout).holds], [0, 2]);

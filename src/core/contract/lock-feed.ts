@@ -32,9 +32,26 @@ export interface Call {
   readonly inner?: readonly Words[];
 }
 
+/** A key that a `Call` has used. */
+export interface RecordedKey extends Pick<Call, "database">, Pick<Caller, "node"> {
+  readonly key: string;
+}
+
+/** What our own read of a string has found, at some moment between `from` and `at`. */
+export interface KeyReading extends RecordedKey, Pick<Call, "at" | "master"> {
+  readonly kind: "reading";
+  readonly from: number;
+  /** Absent if the key did not exist. The value is cut like a word, and `ttl` is infinite if it never expires. */
+  readonly found?: { readonly value: string; readonly ttl: number };
+}
+
 /** The events of one server arrive in its order. Those of several servers are ordered by time, as far as it is known. */
 export type FeedEvent =
   | Call
+  /** It follows all commands up to its time, and maybe later ones. */
+  | KeyReading
+  /** The master has evicted keys between `from` and `at`. */
+  | { readonly kind: "evictions"; readonly from: number; readonly at: number; readonly master: string }
   /** All commands up to this time have been passed on, and maybe later ones. It also arrives from idle servers. */
   | { readonly kind: "progress"; readonly at: number }
   /** Commands of this master are missing from `at` on, which may be before earlier events. No more of them follow. */
@@ -49,6 +66,8 @@ export interface FeedSink {
    */
   wants(command: string, firstArgument: string, hasWord: (word: string) => boolean): boolean;
   take(event: FeedEvent): void;
+  /** Hands over the strings of a master whose state the commands leave open. The feed reads them if it may. */
+  takeDoubts?(master: string): readonly RecordedKey[];
 }
 
 export interface LockFeed {

@@ -47,3 +47,9 @@ export function suggestsElection(name: string): boolean {
   const words = splitWords(name).filter((word) => word && !LOCK.test(word));
   return words.some((word) => ELECTION.test(word)) || ROLE.test(words.at(-1) ?? "");
 }
+
+const ONE_TIME_CODE = /^(?:t?otp|captcha|nonce|csrf|xsrf|mfa|verification|magic)$/;
+
+/** Whether a key is named like a secret that is used once. Those are set, compared and deleted just as locks are. */
+export const suggestsOneTimeCode = (name: string): boolean =>
+  /otp|captcha|nonce|srf|mfa|verification|magic/i.test(name) && hasWord(name, ONE_TIME_CODE);

@@ -4,6 +4,8 @@ import type { TimelineEntry } from "./snapshot";
 
 /** Timeline entries that are kept of one lock. */
 const KEPT = 50;
+/** A lock often runs to its expiry if this many of its latest holds did. */
+const OFTEN = { holds: 3, of: 8 };
 
 /** The state of a whole lock in one sample: who holds it (after the quorum was counted), and until when. */
 export interface Moment {
@@ -64,6 +66,8 @@ export interface LockHistory {
   readonly hold?: Hold;
   /** true where the holder is another than in the sample before */
   readonly handedOver: boolean;
+  /** For each of the latest holds that have ended, whether it seems to have run to its expiry. */
+  readonly endings?: readonly boolean[];
   readonly timeline: readonly TimelineEntry[];
 }
 
@@ -75,9 +79,17 @@ export function nextHistory(history: LockHistory | undefined, now: Moment): Lock
       : { at: now.at, spread: now.spread, handedOver: false, timeline: [] };
   }
   const before = history?.hold;
-  const base = { at: now.at, spread: now.spread, handedOver: false, timeline: history?.timeline ?? [] };
+  const base = {
+    at: now.at,
+    spread: now.spread,
+    handedOver: false,
+    timeline: history?.timeline ?? [],
+    endings: history?.endings,
+  };
   if (now.state === "free") {
-    return before && history ? { ...base, timeline: noted(base.timeline, ended(history, before, now)) } : base;
+    return before && history
+      ? { ...base, endings: addEnding(history, now), timeline: noted(base.timeline, ended(history, before, now)) }
+      : base;
   }
   if (!before) {
     const hold = begun(now);
@@ -92,11 +104,23 @@ export function nextHistory(history: LockHistory | undefined, now: Moment): Lock
       ...base,
       hold: begun(now),
       handedOver: true,
+      endings: addEnding(history, now),
       timeline: noted(base.timeline, entry(now, history, "handedOver", words)),
     };
   }
   return kept(base, before, now, history);
 }
+
+/** A sample cannot see an expiry. But the hold had used half of its time, and the rest was up by the next sample. */
+function addEnding(history: LockHistory | undefined, now: Moment): LockHistory["endings"] {
+  if (!history?.hold?.ends.size || history.hold.cooledAt !== undefined) return history?.endings;
+  const { at, hold, endings = [] } = history;
+  const end = Math.max(...hold.ends.values());
+  return [...endings.slice(1 - OFTEN.of), end <= now.at + now.spread && end - at <= hold.lease / 2];
+}
+
+export const oftenRunsToExpiry = ({ endings = [] }: LockHistory): boolean =>
+  endings.filter(Boolean).length >= OFTEN.holds;
 
 const begun = (now: Moment): Hold => ({
   holders: now.holders,

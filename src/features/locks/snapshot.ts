@@ -106,6 +106,8 @@ export interface LockStatus extends Leveled {
   finding?: LockFinding;
   /** true if a long hold gets no warning: it is an election, or may be no lock at all */
   readonly mayBeHeldLong?: boolean;
+  /** True if several of its latest holds seem to have lasted until it expired. That is no bug by itself. */
+  readonly oftenExpires?: boolean;
   /** how it was recognised, how its hold time is known, and what its library implies */
   readonly reasons: readonly Text[];
   /** what a person can check with the system's own tool: the rule first, then how it was recognised, then each fact */

@@ -8,7 +8,7 @@ import { SET_NX_LOCK } from "./conventions/plain-lock";
 import { unknownConvention } from "./conventions/string-locks";
 import { explainStart } from "./hold-start";
 import { masterName } from "./labels";
-import { type LockHistory, oldestStart } from "./lock-history";
+import { type LockHistory, oftenRunsToExpiry, oldestStart } from "./lock-history";
 import { atMaster, heldIn, type Observation, withClient } from "./observe";
 import { type Limits, measureHold, type StateWithRule } from "./rules";
 import type { Confidence, Holder, LockAtMaster, LockStatus, Quorum } from "./snapshot";
@@ -95,6 +95,10 @@ export class Verdict implements LockStatus {
 
   get mayBeHeldLong(): boolean {
     return this.#held !== undefined && findExemption(this.#one, this.#held) !== undefined;
+  }
+
+  get oftenExpires(): boolean {
+    return oftenRunsToExpiry(this.#history);
   }
 
   get reasons(): readonly Text[] {

@@ -195,6 +195,8 @@ const HOLD_SUMMARIES: Readonly<Record<HoldRule, Text>> = {
   "lock-expired-in-use": text("locks that expired while in use"),
   "lock-released-by-other": text("locks released by another client"),
   "lock-deadlock": text("holders that wait for each other"),
+  "lock-not-released": text("locks that are not released while others wait"),
+  "lock-unsafe": text("locks that are acquired in an unsafe way"),
 };
 
 export const HOLD_RULE_IDS: readonly string[] = Object.keys(HOLD_SUMMARIES);

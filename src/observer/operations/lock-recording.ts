@@ -1,10 +1,11 @@
 // Recordings and their findings for programs. No operation records, which keeps that from the API and from agents.
-import type { ApiCompleteness, ApiIgnored, ApiLockFinding, ApiLockName } from "../../api";
+import type { ApiCompleteness, ApiIgnored, ApiLockFinding, ApiLockName, ApiLocks } from "../../api";
 import { shown } from "../../core/bytes";
 import type { LockName } from "../../core/contract/locks";
 import { gap } from "../../core/coverage";
 import { formatReason } from "../../core/failure";
 import { inEnglish, type RenderText } from "../../core/text";
+import { computeDigest } from "../../features/locks/recording/shadow/token";
 import type { LockFinding, RecordedRow } from "../../features/locks/recording/snapshot";
 import { findHoldLevel } from "../../features/rules/catalog";
 import { countIgnored } from "../../features/rules/level";
@@ -52,6 +53,21 @@ export function apiRecording(
     ...apiIgnored(countIgnored(findings)),
     ...apiCompleteness([...gaps, isNew ? gap(formatReason(failure)) : undefined], render),
   };
+}
+
+/** Gives each lock the age of its hold, if the recording has seen that begin. A single read cannot tell. */
+export function withRecordedAges(now: ApiLocks, { recording, database }: RecordingState): ApiLocks {
+  const identify = (lock: ApiLockName, token: number) => [lock.database, lock.name, token].join(" ");
+  const starts = new Map<string, number>();
+  for (const row of recording.rows.flatMap((one) => one.pattern?.locks ?? one))
+    if (row.openHold) starts.set(identify(apiLockName(row, database), row.openHold.token), row.openHold.since);
+  const locks = now.locks.map((lock) => {
+    const since = starts.get(identify(lock, computeDigest(lock.holders?.[0]?.id ?? "")));
+    return since === undefined
+      ? lock
+      : { ...lock, heldForMs: Math.max(lock.heldForMs ?? 0, Math.floor(recording.until - since)) };
+  });
+  return { ...now, locks };
 }
 
 /** Leaves out the findings that the user has accepted. */

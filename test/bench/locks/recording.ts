@@ -12,6 +12,7 @@ import type { Recorded } from "./recorder";
 import { type Sent, sendTraffic, type Traffic } from "./traffic";
 
 const MAX_ADDED_MB = 100;
+const MAX_BLOCK_MS = 50;
 
 /** The command line limits the growth of V8's heap. The editor cannot. */
 type Heap = "limited" | "default";
@@ -36,8 +37,16 @@ export async function run(options: BenchOptions): Promise<object> {
       recordTraffic(server, [program, server.url, heap], traffic);
     const judge = async (traffic: Traffic, heap?: Heap) => {
       const result = await record(traffic, heap);
-      const met = result.holds === result.trueHolds && keepsUp(result) && result.addedMB <= MAX_ADDED_MB;
-      return { seconds: traffic.seconds, ...result, ...(!smoke && { aim: { addedMB: MAX_ADDED_MB, met } }) };
+      const met =
+        result.holds === result.trueHolds &&
+        keepsUp(result) &&
+        result.addedMB <= MAX_ADDED_MB &&
+        result.longestBlockMs <= MAX_BLOCK_MS;
+      return {
+        seconds: traffic.seconds,
+        ...result,
+        ...(!smoke && { aim: { addedMB: MAX_ADDED_MB, longestBlockMs: MAX_BLOCK_MS, met } }),
+      };
     };
     return await runParts(options, {
       steady: () => judge(plan(600)),

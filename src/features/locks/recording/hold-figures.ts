@@ -1,4 +1,4 @@
-import { type Hold, measureHold } from "./hold";
+import { type Hold, measureHold } from "./holds/hold";
 import type { RecordedRow } from "./snapshot";
 
 /** Max lengths that are kept exactly. With more, they are rounded to a power of `STEP`, and so by at most 2%. */
@@ -55,7 +55,7 @@ export class HoldFigures {
     return {
       holds,
       ...(expired ? { expired } : {}),
-      ...(longestMs === undefined ? {} : { medianMs: this.findMedian(longestMs), longestMs }),
+      ...(longestMs === undefined ? {} : { ...(this.buckets && { medianMs: this.findMedian(longestMs) }), longestMs }),
       ...(ttl === undefined ? {} : { ttlMs: ttl === Infinity ? null : Math.round(ttl) }),
       ...(longestWaitMs === undefined ? {} : { longestWaitMs }),
     };

@@ -2,9 +2,9 @@
 // that a flood of throttles only pushes out its own kind.
 import { getOrCreate } from "../../../core/collections/group-by";
 import { toWildcard } from "../../../core/names/name-patterns";
-import { copyWord } from "./hold";
 import { HoldFigures } from "./hold-figures";
-import type { Habits } from "./lost-holds";
+import { copyWord } from "./holds/hold";
+import type { Habits } from "./holds/lost-holds";
 import { type LockContext, RecordedLock } from "./recorded-lock";
 
 /** Max keys, summed over the masters. */
@@ -31,8 +31,8 @@ const formatId = (name: string, database: string | undefined): string => [databa
 export class LockTable {
   readonly groups = new Map<string, LockGroup>();
   private readonly entries = new Map<string, { readonly lock: RecordedLock; readonly group: LockGroup }>();
-  /** in how many databases each name is followed */
-  private readonly names = new Map<string, number>();
+  /** The locks of each name, one for each database. */
+  private readonly names = new Map<string, readonly RecordedLock[]>();
   private readonly patternsByPrefix = new Map<string, number>();
 
   constructor(private readonly context: LockContext) {}
@@ -47,6 +47,10 @@ export class LockTable {
 
   hasName(name: string): boolean {
     return this.names.has(name);
+  }
+
+  listNamed(name: string): readonly RecordedLock[] {
+    return this.names.get(name) ?? [];
   }
 
   get(id: string): RecordedLock | undefined {
@@ -72,7 +76,7 @@ export class LockTable {
     const lock = new RecordedLock(formatId(name, database), name, database, isLock, habits, this.context);
     group.locks.add(lock);
     this.entries.set(lock.id, { lock, group });
-    this.names.set(name, (this.names.get(name) ?? 0) + 1);
+    this.names.set(name, this.listNamed(name).concat(lock));
     return lock;
   }
 
@@ -112,8 +116,8 @@ export class LockTable {
     group.habits.isReleased ||= lock.habits.isReleased;
     group.locks.delete(lock);
     this.entries.delete(lock.id);
-    const others = (this.names.get(lock.name) ?? 1) - 1;
-    if (others) this.names.set(lock.name, others);
+    const others = this.listNamed(lock.name).filter((other) => other !== lock);
+    if (others.length) this.names.set(lock.name, others);
     else this.names.delete(lock.name);
   }
 }

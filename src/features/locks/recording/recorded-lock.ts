@@ -2,12 +2,11 @@
 import type { LockName } from "../../../core/contract/locks";
 import { bytesOfBinary } from "../convention";
 import { formatLockId } from "../tracker";
-import { describeDeletion, describeExpiry, type Findings } from "./findings";
-import { type Hold, measureHold, type Wait } from "./hold";
 import { HoldFigures } from "./hold-figures";
-import type { KeyContext, KeyReplay } from "./key-replay";
-import type { Habits, Link } from "./lost-holds";
-import { findParts, joinParts } from "./quorum-holds";
+import { type Hold, type HoldNotice, isEstablished, measureHold, type Wait } from "./holds/hold";
+import type { KeyContext, KeyHolds } from "./holds/key-holds";
+import type { Habits } from "./holds/lost-holds";
+import { findParts, joinParts } from "./holds/quorum-holds";
 
 /** The holds before a lock's first finding, and those after it, that its timeline keeps. */
 const SCENE_HOLDS = 8;
@@ -16,21 +15,21 @@ const MAX_LOST_PARTS = 32;
 /** What the locks of a recording share. */
 export interface LockContext {
   readonly masters: number;
-  readonly findings: Findings;
   readonly selects?: (lock: LockName) => boolean;
   /** how many holds and waits a lock may keep at present */
   countKept(): number;
   noteLimit(): void;
+  notify(lock: RecordedLock, notice: HoldNotice): void;
 }
 
 export class RecordedLock implements KeyContext {
   /** by master */
-  readonly keys = new Map<string, KeyReplay>();
+  readonly keys = new Map<string, KeyHolds>();
   /** oldest first */
   holds: Hold[] = [];
   waits: Wait[] = [];
   /** what happened around its first finding */
-  scene?: { readonly holds: Hold[]; readonly waits: readonly Wait[]; room: number };
+  scene?: { readonly holds: Hold[]; readonly waits: readonly Wait[]; room: number; readonly isMinor: boolean };
   private readonly older = new HoldFigures();
   /** the parts of holds that were lost on too few masters so far */
   private lostParts: readonly Hold[] = [];
@@ -60,7 +59,7 @@ export class RecordedLock implements KeyContext {
   }
 
   get hasRow(): boolean {
-    return this.isLock && (this.context.selects?.(identifyRow(this)) ?? true);
+    return this.isLock && this.holds.length > 0 && (this.context.selects?.(identifyRow(this)) ?? true);
   }
 
   get isBusy(): boolean {
@@ -78,17 +77,19 @@ export class RecordedLock implements KeyContext {
       if (holds?.includes(hold)) holds.splice(holds.indexOf(hold), 1);
   }
 
-  noteWait(wait: Wait): void {
+  noteWait(wait: Wait, until = wait.until): void {
     if (wait.attempts < 2) return;
-    this.older.noteWait(wait.until - wait.from);
+    this.older.noteWait(until - wait.from);
     if (!this.waits.includes(wait)) this.waits = [...this.waits, wait].slice(-this.context.countKept());
   }
 
-  noteRelease({ owner }: Hold, isGuarded: boolean): void {
-    // A cache entry is added and deleted too, but nobody waits for that.
-    this.isLock ||= isGuarded || (owner !== undefined && owner.wait.attempts > 2);
+  noteRelease(hold: Hold, isGuarded: boolean): void {
+    const { owner } = hold;
+    // A cache entry or a one-time code is added and deleted too, but nobody waits for that.
+    this.isLock ||= (isGuarded && !owner?.token.isCode) || (owner !== undefined && owner.wait.attempts > 2);
     this.habits.isReleased ||= this.isLock;
     this.habits.isGuarded ||= isGuarded && owner?.token.isUnique;
+    this.notify({ kind: "released", hold });
   }
 
   countKept(): number {
@@ -99,27 +100,26 @@ export class RecordedLock implements KeyContext {
     this.context.noteLimit();
   }
 
-  reportExpiry(hold: Hold, link: Link): void {
-    if (!this.hasLostQuorum(hold)) return;
+  notify(notice: HoldNotice): void {
+    this.context.notify(this, notice);
+  }
+
+  /** Notes a hold that was lost in use. Returns true once it has been lost on a majority of the masters. */
+  noteLoss(hold: Hold): boolean {
+    if (!this.hasLostQuorum(hold)) return false;
     const ms = measureHold(hold);
     if (ms !== undefined) this.older.noteLength(ms, hold.owner?.ttl);
-    const end = hold.late?.at ?? 0;
-    const others = joinParts(this.holds, this.quorum).filter(({ from }) => from > hold.from && from < end);
-    const next = this.quorum === 1 ? hold.successor : others.find(({ token }) => token?.digest !== hold.token?.digest);
-    if (this.context.findings.add([identifyRow(this)], describeExpiry(hold, next, link))) this.keepScene([hold, next]);
+    return true;
   }
 
-  reportDeletion(hold: Hold, link: Link): void {
-    if (!this.hasLostQuorum(hold)) return;
-    if (this.context.findings.add([identifyRow(this)], describeDeletion(hold, link))) this.keepScene([hold]);
-  }
-
-  keepScene(involved: readonly (Hold | undefined)[], waits: readonly Wait[] = []): void {
+  /** @param isMinor true if the scene of a lost hold or a deadlock may replace this one */
+  keepScene(involved: readonly (Hold | undefined)[], waits: readonly Wait[] = [], isMinor = false): void {
+    if (this.scene && (isMinor || !this.scene.isMinor)) return;
     this.isLock = true;
     const room = SCENE_HOLDS * this.keys.size;
     const parts = involved.flatMap((hold) => (hold ? findParts(hold, [...this.holds, ...this.lostParts]) : []));
     const holds = [...new Set([...parts, ...this.holds.slice(-3 * room)])];
-    this.scene ??= { holds, waits: [...this.waits, ...waits], room };
+    this.scene = { holds, waits: [...this.waits, ...waits], room, isMinor };
   }
 
   /** Turns the oldest holds that have ended into figures. */
@@ -140,12 +140,15 @@ export class RecordedLock implements KeyContext {
     }
   }
 
-  addFiguresTo(figures: HoldFigures): HoldFigures {
-    for (const hold of joinParts(this.holds, this.quorum)) figures.add(hold);
+  /** @param now up to when the current holds count; absent: they have no length */
+  addFiguresTo(figures: HoldFigures, now?: number): HoldFigures {
+    for (const hold of joinParts(this.holds, this.quorum)) {
+      figures.add(hold);
+      if (now !== undefined && !hold.end && isEstablished(hold)) figures.noteLength(now - hold.from, hold.owner?.ttl);
+    }
     return figures.merge(this.older);
   }
 
-  /** True once for each hold: when it has been lost on a majority of the masters. */
   private hasLostQuorum(hold: Hold): boolean {
     if (this.quorum === 1) return true;
     this.lostParts = [...this.lostParts.slice(-MAX_LOST_PARTS), hold];

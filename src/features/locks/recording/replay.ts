@@ -1,28 +1,29 @@
 // Turns the commands of a recording into holds and findings, without a clock or a server.
-// 1. call-reader.ts lets the conventions say what a call did to each key.
-// 2. apply-step.ts follows who holds a key on one master. token-evidence.ts and connection-evidence.ts notice a holder
-//    that comes too late.
-// 3. recorded-lock.ts joins the masters, and lock-table.ts groups the locks by pattern.
-// 4. deadlocks.ts looks for cycles as the time advances.
+// 1. shadow/ computes each key's value and expiry from Redis' commands. The feed reads the keys that are in doubt.
+// 2. holds/ follows whose value that is, who waits, and how each hold ends. steps/ tells it what a call tried to do.
+// 3. findings/ has the rules, which see only holds and waits.
+// recorded-lock.ts joins the masters of one lock, and lock-table.ts groups the locks by pattern.
 import { BoundedMap } from "../../../core/collections/bounded-map";
 import { getOrCreate } from "../../../core/collections/group-by";
-import type { Call, FeedEvent, FeedSink } from "../../../core/contract/lock-feed";
+import type { Call, FeedEvent, FeedSink, KeyReading, RecordedKey } from "../../../core/contract/lock-feed";
 import type { LockName, LockSource } from "../../../core/contract/locks";
+import { isLockName } from "../../../core/frameworks/lock-names";
 import { count, type Text, text } from "../../../core/text";
 import { shownToken } from "../convention";
-import type { Step } from "../conventions/commands/step";
-import { applyStep } from "./apply-step";
-import { CallReader, FLUSHES, type KeyStep, LISTINGS } from "./call-reader";
-import { Deadlocks } from "./deadlocks";
-import { Findings, MAX_FINDINGS } from "./findings";
-import { type Client, copyWord } from "./hold";
-import { KeyReplay } from "./key-replay";
+import { MAX_FINDINGS } from "./findings/findings";
+import { HoldRules } from "./findings/hold-rules";
+import { applyStep } from "./holds/apply-step";
+import { applyReading } from "./holds/corrections";
+import { type Client, copyWord, type Wait } from "./holds/hold";
+import { KeyHolds } from "./holds/key-holds";
+import { MAX_PAUSE_MS, Waits } from "./holds/waits";
 import { LockTable } from "./lock-table";
 import { identifyRow, type RecordedLock } from "./recorded-lock";
 import { buildRows } from "./rows";
 import type { HoldTimeline, Recording } from "./snapshot";
+import { CallReader, FLUSHES, type KeyStep, LISTINGS } from "./steps/call-reader";
+import type { Step } from "./steps/step";
 import { buildTimeline } from "./timeline";
-import { MAX_PAUSE_MS, Waits } from "./waits";
 
 /** Redis' default for `maxclients`. */
 const MAX_CLIENTS = 10_000;
@@ -33,14 +34,17 @@ const KEPT_HOLDS = { total: 6_000, min: 2, max: 60 };
 const CHECK_MS = 250;
 /** For how long after `KEYS` or `SCAN` a client's deletions count as a cleanup. */
 const CLEANUP_MS = 100;
+/** Max keys that wait to be read. */
+const MAX_DOUBTS = 1_000;
 
 export class LockReplay implements FeedSink {
-  private readonly findings: Findings;
   private readonly clients = new BoundedMap<string, Client>(MAX_CLIENTS);
   private readonly gaps = new Map<string, Text>();
   private readonly table: LockTable;
   private readonly reader: CallReader;
-  private readonly deadlocks: Deadlocks;
+  private readonly rules: HoldRules;
+  /** The keys that may need a read, with their database as the feed names it. */
+  private readonly doubts = new BoundedMap<KeyHolds, string>(MAX_DOUBTS);
   private readonly waits = new Waits(({ lock, until, blockedUntil }) => {
     const isWaiting = Math.max(until + MAX_PAUSE_MS, blockedUntil) > this.until;
     if (isWaiting && this.table.get(lock)?.habits.isReleased) this.noteLimit();
@@ -55,49 +59,59 @@ export class LockReplay implements FeedSink {
     private readonly from: number,
     private readonly selects?: (lock: LockName) => boolean,
   ) {
-    this.findings = new Findings(selects);
     this.until = from;
     this.checkedAt = from;
     const masters = Math.max(1, source.masters.length);
     const { total, min, max } = KEPT_HOLDS;
     this.table = new LockTable({
       masters,
-      findings: this.findings,
+      notify: (lock, notice) => this.rules.take(lock, notice),
       selects,
       countKept: (): number => Math.max(min, Math.min(max, Math.floor(total / masters / this.table.size))),
       noteLimit: () => this.noteLimit(),
     });
     this.reader = new CallReader(source.settings, (key) => this.table.hasName(key));
-    this.deadlocks = new Deadlocks(this.table, this.findings);
+    this.rules = new HoldRules(this.table, () => this.listWaits(), selects);
   }
 
   wants(command: string, firstArgument: string, hasWord: (word: string) => boolean): boolean {
     return this.reader.wants(command, firstArgument, hasWord);
   }
 
+  takeDoubts(master: string): readonly RecordedKey[] {
+    const own = [...this.doubts].filter(([key]) => key.master === master);
+    for (const [key] of own) this.doubts.delete(key);
+    return own.flatMap(([{ needsRead, node, lock }, database]) =>
+      needsRead ? { key: lock.name, database, node } : [],
+    );
+  }
+
   take(event: FeedEvent): void {
     if (event.kind === "gap") {
       this.addGap(`master ${event.master}`, event.why);
-      this.deadlocks.withdrawAfter(event.at);
+      this.rules.deadlocks.withdrawAfter(event.at);
       for (const lock of this.table) this.forget(lock, event);
     }
     this.until = Math.max(this.until, event.at);
     if (this.until - this.checkedAt >= CHECK_MS) this.check();
     if (event.kind === "call") this.replay(event);
+    else if (event.kind === "reading") this.correct(event);
+    else if (event.kind === "evictions") this.rules.losses.noteEvictions(event.master, event.from, event.at);
   }
 
   snapshot(): Recording {
     this.check();
-    const rows = buildRows(this.table.groups.values());
+    const findings = this.rules.list(this.until);
+    const rows = buildRows(this.table.groups.values(), this.until);
     const reasons = [...this.gaps.values()];
-    if (this.findings.hasDropped)
+    if (this.rules.findings.hasDropped)
       reasons.push(text("Only the first {0} findings of each rule are listed.", count(MAX_FINDINGS)));
     return {
       from: this.from,
       until: this.until,
       holds: rows.reduce((sum, { holds }) => sum + holds, 0),
       rows,
-      findings: this.findings.list(),
+      findings,
       gaps: reasons.map((why) => ({ why, state: "final" })),
     };
   }
@@ -109,16 +123,45 @@ export class LockReplay implements FeedSink {
   }
 
   private replay(call: Call): void {
-    const database = call.database === this.source.database ? undefined : call.database;
+    const database = this.nameDatabase(call);
     for (const [name = ""] of [call.words, ...(call.inner ?? [])]) {
-      for (const lock of FLUSHES.includes(name) ? this.table : [])
-        if (name !== "FLUSHDB" || lock.database === database) this.forget(lock, call);
+      if (FLUSHES.includes(name)) this.flush(name, call);
       if (LISTINGS.includes(name)) this.findClient(call).listedAt = call.at;
     }
     for (const step of this.reader.read(call)) this.apply(step, call, database);
   }
 
-  private apply({ key, step, describe }: KeyStep, call: Call, database: string | undefined): void {
+  private nameDatabase({ database }: Pick<Call, "database">): string | undefined {
+    return database === this.source.database ? undefined : database;
+  }
+
+  private flush(command: string, call: Call): void {
+    const act = { at: call.at, client: this.findClient(call), command };
+    this.rules.unsafe.hasSeenFlush = true;
+    for (const lock of this.table) {
+      const key = lock.keys.get(call.master);
+      if (!key || key.node !== call.caller.node) continue;
+      if (command === "SWAPDB") this.forget(lock, call);
+      else if (command === "FLUSHALL" || lock.database === this.nameDatabase(call))
+        applyStep(key, { kind: "delete", scope: "flush" }, [], act);
+    }
+  }
+
+  private correct(reading: KeyReading): void {
+    const { from, at, found } = reading;
+    const key = this.table.use(reading.key, this.nameDatabase(reading))?.keys.get(reading.master);
+    if (!key?.needsRead) return;
+    const state = found && {
+      value: this.reader.parseValue(reading.key, found.value),
+      expiresAt: at + found.ttl,
+      slackMs: at - from,
+    };
+    applyReading(key, state, from, at);
+    if (key.needsRead) this.doubts.set(key, reading.database);
+  }
+
+  private apply(keyStep: KeyStep, call: Call, database: string | undefined): void {
+    const { key, step, operations, script, describe } = keyStep;
     const { at, master } = call;
     const known = this.table.use(key, database);
     if (step === "unrecorded") {
@@ -134,18 +177,29 @@ export class LockReplay implements FeedSink {
     const lock = known ?? this.follow(key, database, step);
     if (!lock) return;
     const client = this.findClient(call);
-    const isCleanup = step.kind === "delete" && at - (client.listedAt ?? -Infinity) < CLEANUP_MS;
-    const replay = getOrCreate(lock.keys, master, () => new KeyReplay(++this.lastKeyId, master, lock, this.waits));
-    applyStep(replay, isCleanup ? { ...step, isCleanup } : step, { at, client, command: describe() });
+    const isCleanup =
+      step.kind === "delete" && step.scope === "single" && at - (client.listedAt ?? -Infinity) < CLEANUP_MS;
+    const holds = getOrCreate(lock.keys, master, () => new KeyHolds(++this.lastKeyId, master, lock, this.waits));
+    const isHolder =
+      step.kind === "acquire" && holds.shadow.expiresAt >= at && holds.findHold([step.token]) !== undefined;
+    holds.node = call.caller.node;
+    holds.isString ||= this.reader.isString(keyStep);
+    applyStep(holds, isCleanup ? { ...step, scope: "cleanup" } : step, operations, { at, client, command: describe() });
+    if (script && step.kind === "acquire" && step.succeeded) this.reader.scripts.noteSuccess(script, isHolder);
+    if (holds.needsRead) this.doubts.set(holds, call.database);
+    else this.doubts.delete(holds);
   }
 
   /** Begins to follow a key, if the step shows that it may be held. */
   private follow(key: string, database: string | undefined, step: Step): RecordedLock | undefined {
     const token = step.kind === "acquire" ? step.token : step.kind === "guarded" ? step.tokens[0] : undefined;
     const isLock = token?.thread !== undefined || this.reader.isNamed(key);
-    if (step.kind === "acquire") return this.table.add(key, database, isLock);
+    if (step.kind === "acquire" || (step.kind === "overwrite" && isLock && isLockName(key)))
+      return this.table.add(key, database, isLock);
     const isRelease =
-      step.kind === "delete" ? isLock && !step.isCleanup : step.kind === "guarded" && (isLock || token?.isUnique);
+      step.kind === "delete"
+        ? isLock && step.scope !== "cleanup"
+        : step.kind === "guarded" && (isLock || token?.isUnique);
     if (!isRelease) return undefined;
     const group = this.table.findGroup(key, database);
     if (group?.hasDroppedHold) {
@@ -172,14 +226,18 @@ export class LockReplay implements FeedSink {
     if (!key) return;
     key.expire(at);
     key.abandon(at);
-    lock.keys.set(master, new KeyReplay(++this.lastKeyId, master, lock, this.waits));
+    lock.keys.set(master, new KeyHolds(++this.lastKeyId, master, lock, this.waits));
+  }
+
+  private listWaits(): readonly Wait[] {
+    const waits = [...this.waits.lasting.values()];
+    for (const { streak } of this.clients.values()) if (streak && streak.attempts > 1) waits.push(streak);
+    return waits;
   }
 
   private check(): void {
     this.checkedAt = this.until;
-    const waits = [...this.waits.lasting.values()];
-    for (const { streak } of this.clients.values()) if (streak && streak.attempts > 1) waits.push(streak);
-    this.deadlocks.check(waits, this.until);
+    this.rules.deadlocks.check(this.until);
     for (const lock of this.table) {
       // The commands of another server may arrive a little later.
       for (const key of lock.keys.values()) key.expire(this.until - CHECK_MS);

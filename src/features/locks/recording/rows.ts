@@ -1,4 +1,5 @@
 import { HoldFigures } from "./hold-figures";
+import { isEstablished } from "./holds/hold";
 import type { LockGroup } from "./lock-table";
 import { identifyRow, type RecordedLock } from "./recorded-lock";
 import type { RecordedRow } from "./snapshot";
@@ -15,32 +16,37 @@ function listLocks({ locks }: LockGroup): readonly RecordedLock[] {
   return [...all.filter(({ scene }) => scene), ...all.filter(({ scene }) => !scene)];
 }
 
-export function buildRows(groups: Iterable<LockGroup>): readonly RecordedRow[] {
+export function buildRows(groups: Iterable<LockGroup>, now: number): readonly RecordedRow[] {
   return [...groups]
     .flatMap((group) => {
       const locks = listLocks(group);
       const [first] = locks;
       if (!first && !group.dropped) return [];
-      const row = first && locks.length === 1 && !group.dropped ? toLockRow(first) : toPatternRow(group, locks);
+      const row =
+        first && locks.length === 1 && !group.dropped ? toLockRow(first, now) : toPatternRow(group, locks, now);
       return [{ row, rank: first?.scene ? 0 : 1 }];
     })
     .sort((one, other) => one.rank - other.rank || (one.row.id < other.row.id ? -1 : 1))
     .map(({ row }) => row);
 }
 
-const toLockRow = (lock: RecordedLock): RecordedRow => ({
-  ...identifyRow(lock),
-  ...lock.addFiguresTo(new HoldFigures()).summarize(),
-});
+function toLockRow(lock: RecordedLock, now: number): RecordedRow {
+  const open = lock.holds.findLast((hold) => !hold.end && isEstablished(hold));
+  return {
+    ...identifyRow(lock),
+    ...lock.addFiguresTo(new HoldFigures(), now).summarize(),
+    ...(open?.token?.isUnique && { openHold: { since: open.from, token: open.token.digest } }),
+  };
+}
 
-function toPatternRow(group: LockGroup, locks: readonly RecordedLock[]): RecordedRow {
+function toPatternRow(group: LockGroup, locks: readonly RecordedLock[], now: number): RecordedRow {
   const figures = new HoldFigures();
   if (group.dropped) figures.merge(group.dropped);
-  for (const lock of locks) lock.addFiguresTo(figures);
+  for (const lock of locks) lock.addFiguresTo(figures, now);
   const listed = locks
     .filter(({ scene }, index) => scene || index < MAX_LISTED)
     .sort((one, other) => Number(!one.scene) - Number(!other.scene) || (one.name < other.name ? -1 : 1));
   const hasMore = group.dropped !== undefined || listed.length < locks.length;
-  const pattern = { locks: listed.map(toLockRow), hasMore };
+  const pattern = { locks: listed.map((lock) => toLockRow(lock, now)), hasMore };
   return { ...identifyRow(group), id: formatPatternId(group), pattern, ...figures.summarize() };
 }

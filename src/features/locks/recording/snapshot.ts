@@ -27,15 +27,25 @@ export interface RecordedRow extends LockName {
   readonly expired?: number;
   /** of the holds whose start and end were seen; absent if there are none */
   readonly medianMs?: number;
-  /** A hold that expired in use counts until its holder tried to release or renew it. */
+  /** A hold that expired in use counts until its holder tried to release or renew it, and an open one until now. */
   readonly longestMs?: number;
   /** of the longest hold, or else of the latest; null: none was set; absent: unknown */
   readonly ttlMs?: number | null;
   /** absent: no wait was seen */
   readonly longestWaitMs?: number;
+  /** The current hold, if its start was seen and its token is unique. The token is a digest. */
+  readonly openHold?: { readonly since: number; readonly token: number };
 }
 
-export type HoldRule = "lock-expired-in-use" | "lock-released-by-other" | "lock-deadlock";
+export type HoldRule =
+  | "lock-expired-in-use"
+  | "lock-released-by-other"
+  | "lock-deadlock"
+  | "lock-not-released"
+  | "lock-unsafe";
+
+/** Whether a rule fails a check only with `--strict`. */
+export const isStrictRule = (rule: string): boolean => rule === "lock-not-released" || rule === "lock-unsafe";
 
 /** A bug in the use of a lock. Its repetitions on the same lock are counted, and the first is described. */
 export interface LockFinding extends Leveled {

@@ -1,9 +1,9 @@
 import { groupBy } from "../../../core/collections/group-by";
 import { count, type Text, text } from "../../../core/text";
-import { describeLength } from "./findings";
-import { type Hold, labelClient, labelWorker } from "./hold";
+import { describeLength } from "./findings/findings";
 import { HoldFigures } from "./hold-figures";
-import { joinParts } from "./quorum-holds";
+import { type Hold, labelClient, labelWorker } from "./holds/hold";
+import { joinParts } from "./holds/quorum-holds";
 import type { RecordedLock } from "./recorded-lock";
 import type { HoldEvent, HoldTimeline, Span } from "./snapshot";
 
@@ -79,7 +79,7 @@ function listEvents(hold: Hold): readonly HoldEvent[] {
   if (renewal) add(renewal.at, "renewed", text("Last renewed"), holder);
   if (end === "released") add(until, end, text("Released"), holder);
   if (end === "expired") add(until, end, text("Expired"));
-  if (end === "deleted") add(until, end, text("Deleted"), labelClient(hold.deletion?.client));
+  if (end === "deleted") add(until, end, text("Deleted"), labelClient((hold.deletion ?? hold.removal?.act)?.client));
   if (late?.intent === "release") add(late.at, "lateRelease", text("Tried to release"), holder);
   if (late?.intent === "renewal") add(late.at, "lateRenewal", text("Tried to renew"), holder);
   return events;

@@ -50,6 +50,7 @@ function compareFindings({ lock, bug, library, scenario, log }: Run, { recording
   const findings = recording.findings
     .filter(({ locks }) => locks.some((name) => nameOf(name).startsWith(lock)))
     .filter(({ rule, doubt }) => !(rule === scenario.resembles && doubt))
+    .filter(({ rule }) => rule !== library.flaw)
     // A holder that deletes its successor's lock has also released too late, once.
     .filter(
       ({ rule, count }) => !(bug?.rule === "lock-released-by-other" && rule === "lock-expired-in-use" && count === 1),
@@ -76,6 +77,29 @@ function compareFindings({ lock, bug, library, scenario, log }: Run, { recording
     const [min, max] = boundHold(first);
     assertWithin("overrun", finding.overrunMs, min - first.ttlMs, max - first.ttlMs, toleranceMs);
   }
+}
+
+/** A recording that began during a run must report no other bug, and must find one that began later. */
+export function compareLateStart(
+  { lock, bug, library, scenario, log }: Run,
+  { findings }: Recording,
+  startedAt: number,
+): void {
+  const rules = findings
+    .filter(({ locks }) => locks.some((name) => nameOf(name).startsWith(lock)))
+    .map(({ rule }) => rule);
+  const allowed = [
+    bug?.rule,
+    library.flaw,
+    scenario.resembles,
+    bug?.rule === "lock-released-by-other" && "lock-expired-in-use",
+  ];
+  assert.deepEqual(
+    rules.filter((rule) => !allowed.includes(rule)),
+    [],
+    lock,
+  );
+  if (bug && log.every(({ start }) => start.sent > startedAt)) assert.ok(rules.includes(bug.rule), lock);
 }
 
 function boundHold({ start, end }: LoggedHold): readonly [min: number, max: number] {

@@ -6,6 +6,7 @@ import {
   startRedisson,
   startRedsync,
 } from "../../../../dev/servers/locks/workers/program";
+import type { HoldRule } from "../../../../src/features/locks/recording/snapshot";
 
 /**
  * - compares: a release leaves another holder's lock alone
@@ -21,6 +22,8 @@ export interface Library {
   readonly id: string;
   readonly title: string;
   readonly traits: readonly Trait[];
+  /** A rule that every use of it breaks. */
+  readonly flaw?: HoldRule;
   start(deployment: Deployment): Promise<Holder>;
 }
 
@@ -64,6 +67,7 @@ export const HANDWRITTEN: readonly Library[] = [
   {
     id: "setnx",
     title: "SETNX with PEXPIRE and DEL",
+    flaw: "lock-unsafe",
     traits: ["extends", "extendsLate"],
     start: (deployment) => startNode("setnx", deployment),
   },

@@ -16,6 +16,8 @@ export interface Setup {
   readonly libraries: readonly Library[];
   readonly isValkey?: true;
   readonly withSlow?: true;
+  /** How many further recordings begin at random moments. */
+  readonly lateStarts?: number;
 }
 
 /** One scenario with one library. It has its own locks and clients, so that all run at once. */

@@ -1,12 +1,25 @@
 import assert from "node:assert/strict";
+import { randomInt } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { LockSource } from "../../../../src/core/contract/locks";
 import { LockReplay } from "../../../../src/features/locks/recording/replay";
 import { NEVER, using } from "../../../support/session";
 import { locksOf, openedOn } from "../../../systems/redis/locks/masters";
 import { opened } from "../../../systems/redis/opened";
-import { compareRun, nameOf, type Recorded } from "./compare";
+import { compareLateStart, compareRun, nameOf, type Recorded } from "./compare";
 import { listRuns, type Setup, Stage } from "./play";
 
 const WIRINGS = { own: "", pairs: "", pool: ", in a pool", single: ", on one shared connection" };
+
+/** Most scenarios lose or hand over their lock within this time. */
+const MAX_DELAY_MS = 1_500;
+
+async function startLate(source: LockSource) {
+  await sleep(randomInt(MAX_DELAY_MS));
+  const replay = new LockReplay(source, Date.now());
+  const feed = await source.record?.(replay, NEVER);
+  return { replay, feed, startedAt: Date.now() };
+}
 
 /** Records all runs of a setup at once, and has a test for each. */
 export function describeRecording(place: string, setup: Setup): void {
@@ -14,6 +27,7 @@ export function describeRecording(place: string, setup: Setup): void {
     const stage = new Stage(setup);
     const runs = listRuns(setup);
     let recorded: Recorded;
+    let late: readonly Awaited<ReturnType<typeof startLate>>[];
 
     before(async () => {
       await stage.prepare(runs);
@@ -27,8 +41,9 @@ export function describeRecording(place: string, setup: Setup): void {
         assert.ok(feed);
         // Times are rounded. Those of several masters also differ by the time that it took to read their clocks.
         const toleranceMs = 3 + (setup.kind === "masters" ? Date.now() - from : 0);
-        await stage.play();
-        await feed.finish(NEVER);
+        const starts = Array.from({ length: setup.lateStarts ?? 0 }, () => startLate(source));
+        [late] = await Promise.all([Promise.all(starts), stage.play()]);
+        await Promise.all([{ feed }, ...late].map((one) => one.feed?.finish(NEVER)));
         assert.deepEqual(replay.snapshot().gaps, []);
         recorded = { recording: replay.snapshot(), timeline: (id) => replay.timeline(id), toleranceMs };
       });
@@ -48,8 +63,10 @@ export function describeRecording(place: string, setup: Setup): void {
     });
 
     for (const run of runs) {
-      it(`agrees with ${run.library.title} on ${run.scenario.title}${WIRINGS[run.wiring]}`, () =>
-        compareRun(run, recorded));
+      it(`agrees with ${run.library.title} on ${run.scenario.title}${WIRINGS[run.wiring]}`, () => {
+        compareRun(run, recorded);
+        for (const { replay, startedAt } of late) compareLateStart(run, replay.snapshot(), startedAt);
+      });
     }
   });
 }

@@ -23,8 +23,9 @@ export function offer(replay: LockReplay, call: Call): void {
 }
 
 /**
- * Plays lines of the form `TIME CLIENT[@MASTER] COMMAND [> INNER]…`, `TIME gap` and `TIME`. A client of digits has no
- * name. `$a` stands for a random token, and `%1` for a thread of Redisson.
+ * Plays lines of the form `TIME CLIENT[@MASTER][/DATABASE] COMMAND [> INNER]…`, `TIME found KEY [VALUE TTL]`,
+ * `TIME evictions`, `TIME gap` and `TIME`. A client of digits has no name. `$a` stands for a random token, and `%1` for
+ * a thread of Redisson.
  */
 export function play(lines: readonly string[], replay = createReplay()): LockReplay {
   for (const line of lines) {
@@ -33,17 +34,23 @@ export function play(lines: readonly string[], replay = createReplay()): LockRep
       .replace(/%(\d+)/g, "0b1c2d3e-0000-4000-8000-0123456789ab:$1")
       .split(" > ")
       .map((part) => part.split(" "));
-    const [client, master = "0"] = sender?.split("@") ?? [];
+    const [place, database = "0"] = sender?.split("/") ?? [];
+    const [client, master = "0"] = place?.split("@") ?? [];
     const at = Number(time);
     if (client === undefined) replay.take({ kind: "progress", at });
     else if (client === "gap") replay.take({ kind: "gap", at, master, why: verbatim("The connection was lost.") });
-    else {
+    else if (client === "evictions") replay.take({ kind: "evictions", from: at - 1_000, at, master });
+    else if (client === "found") {
+      const [key = "", value, ttl] = words;
+      const found = value === undefined ? undefined : { value, ttl: Number(ttl) };
+      replay.take({ kind: "reading", from: at, at, master, database, key, found });
+    } else {
       const isNamed = !/^\d+$/.test(client);
       const caller = {
         address: `10.0.0.1:${isNamed ? client.charCodeAt(0) : client}`,
         name: isNamed ? client : undefined,
       };
-      offer(replay, { kind: "call", at, master, database: "0", caller, words, inner });
+      offer(replay, { kind: "call", at, master, database, caller, words, inner });
     }
   }
   return replay;

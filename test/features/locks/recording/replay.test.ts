@@ -5,34 +5,9 @@ import { inspect } from "node:util";
 import { inEnglish } from "../../../../src/core/text";
 import { binary } from "../../../../src/features/locks/convention";
 import { LockReplay } from "../../../../src/features/locks/recording/replay";
+import { cross, enter, leave, obtain, poll, read, refused, release, set, sleepOn, unlock } from "./lines";
 import { createReplay, listRules, play } from "./play";
 
-const set = (token: string, key = "lock", ttl = 1000) => `SET ${key} ${token} NX PX ${ttl}`;
-const refused = (token: string, key = "lock") => `EVALSHA x 1 ${key} ${token} > GET ${key}`;
-const release = (token: string, key = "lock") => `${refused(token, key)} > DEL ${key}`;
-const obtain = (token: string) => `EVALSHA x 1 app:k ${token} 1000 > GET app:k`;
-const enter = (thread: string, key = "k", ttl = 1000) =>
-  `EVAL x 1 ${key} ${ttl} ${thread} > EXISTS ${key} > HINCRBY ${key} ${thread} 1 > PEXPIRE ${key} ${ttl}`;
-const knock = (thread: string, key: string) =>
-  `EVAL x 1 ${key} 30000 ${thread} > EXISTS ${key} > HEXISTS ${key} ${thread} > PTTL ${key}`;
-const unlock = (thread: string) =>
-  `EVAL x 2 k redisson_unlock_latch:{k}:1 0 1000 ${thread} > GET redisson_unlock_latch:{k}:1`;
-const leave = (thread: string) => `${unlock(thread)} > HEXISTS k ${thread} > HINCRBY k ${thread} -1`;
-const read = (thread: string) => `EVAL x 1 k 1000 ${thread} ${thread}:write > HGET k mode`;
-const poll = (until: number, ...lines: string[]) =>
-  Array.from({ length: until / 100 }, (_, index) =>
-    lines.map((line) => `${(index + 1) * 100} ${line.replace("#", `${index}`)}`),
-  ).flat();
-const cross = (until: number, [one, other] = ["lock:x", "lock:y"], [a, b] = "ab", suffix = "") => [
-  `0 ${a} ${set("$a", one, 30000)}`,
-  `0 ${b} ${set("$b", other, 30000)}`,
-  ...poll(until, `${a} ${set(`$c${suffix}`, other)}`, `${b} ${set(`$d${suffix}`, one)}`),
-];
-const sleepOn = (thread: string, key: string) => [
-  `9 a ${knock(thread, key)}`,
-  `9 a SUBSCRIBE redisson_lock__channel:{${key}}`,
-  `9 a ${knock(thread, key)}`,
-];
 const THREADS = [
   `0 a ${enter("%1", "x", 30000)}`,
   `0 a ${enter("%2", "y", 30000)}`,
@@ -72,7 +47,7 @@ const CASES: readonly Case[] = [
   [
     "a late DEL after SETNX and EXPIRE",
     2,
-    "expired-in-use?",
+    "expired-in-use? unsafe",
     ["0 a SETNX lock 1", "1 a EXPIRE lock 1", "1100 b SETNX lock 1", "1200 b DEL lock", "1500 a DEL lock"],
   ],
   [
@@ -128,7 +103,7 @@ const CASES: readonly Case[] = [
   ["a cleanup after a failed attempt", 1, "", [`0 a ${set("$a")}`, `990 b ${set("$b")}`, `2500 b ${refused("$b")}`]],
   ["a double release", 1, "", [`0 a ${set("$a")}`, `5 a ${release("$a")}`, `1500 a ${refused("$a")}`]],
   ["a retry after NOSCRIPT", 1, "", [`0 a ${set("$a")}`, "5 a EVALSHA x 1 lock $a", `6 a ${release("$a")}`]],
-  ["FLUSHDB between tests", 2, "", [`0 a ${set("$a")}`, "5 c FLUSHDB", `9 b ${set("$b")}`, `1500 a ${refused("$a")}`]],
+  ["FLUSHDB between tests", 2, "", [`0 a ${set("$a")}`, "5 c FLUSHDB", `9 b ${set("$b")}`, `20 b ${release("$b")}`]],
   ["a cleanup of several keys", 1, "", [`0 a ${set("1")}`, "1500 a DEL other lock"]],
   ["a cleanup after KEYS", 1, "", [`0 a ${set("1")}`, "1499 a KEYS *", "1500 a DEL lock"]],
   [
@@ -256,7 +231,7 @@ const CASES: readonly Case[] = [
     "expired-in-use?",
     [`0 1 ${set("1")}`, `2000 2 ${set("1")}`, "4000 1 DEL lock", "6000 2 DEL lock"],
   ],
-  ["a cleanup of an expired lock that nobody else took", 1, "", [`0 a ${set("$a")}`, "1500 a DEL lock"]],
+  ["a late DEL after an attempt that may have failed", 1, "", [`0 a ${set("$a")}`, "1500 a DEL lock"]],
   [
     "a cleanup by a holder that has seen the expiry",
     2,

@@ -20,6 +20,7 @@ function* simulate(choose: (random: Random) => Partial<Setup>) {
       crashes: random.pick([0, 0.2]),
       overruns: 0,
       from: 0,
+      reads: seed % 2 ? 0 : 0.3,
       ...chosen,
     };
     const replay = createReplay(setup.masters);
@@ -32,6 +33,11 @@ function* simulate(choose: (random: Random) => Partial<Setup>) {
     const [seen, { truth }] = [{ holds, late, deleted }, simulator];
     const label = JSON.stringify({ seed, setup, seen, truth });
     assert.deepEqual(gaps, [], label);
+    assert.deepEqual(
+      findings.filter(({ rule }) => rule === "lock-deadlock" || rule === "lock-unsafe"),
+      [],
+      label,
+    );
     yield { seen, truth, label };
   }
 }
@@ -49,6 +55,14 @@ describe("the replay of simulated workers", () => {
   it("counts every late release that has a token", () => {
     const runs = simulate((random) => ({ style: random.pick(["compare", "scripts"]), overruns: 0.2 }));
     for (const { seen, truth, label } of runs) assert.deepEqual(seen, truth, label);
+  });
+
+  it("finds overruns that are under way at its start", () => {
+    const choose = (random: Random) =>
+      ({ style: "compare", overruns: 1, crashes: 0, reads: 0.3, from: random.below(200) }) as const;
+    // The first three holds may have begun before the first read.
+    for (const { seen, truth, label } of simulate(choose))
+      assert.ok(seen.late >= truth.late - 3 && seen.late <= truth.late, label);
   });
 
   it("reports no more bugs than there were if releases have no token", () => {

@@ -15,6 +15,8 @@ export interface Setup {
   readonly overruns: number;
   /** when the recording starts */
   readonly from: number;
+  /** The chance that the keys in doubt are read before a command. */
+  readonly reads: number;
 }
 
 const KEY = "lock:stock";
@@ -71,10 +73,18 @@ export class Simulator {
     let agreed = 0;
     for (let master = 0; master < this.setup.masters; master++) {
       if ((this.stored.get(master)?.expiresAt ?? 0) < Math.floor(this.now)) this.stored.delete(master);
+      if (this.setup.reads && this.random.chance(this.setup.reads)) this.read(master);
       if (ask(master)) agreed++;
       yield this.random.below(30) / 100;
     }
     return agreed > this.setup.masters / 2;
+  }
+
+  private read(master: number): void {
+    const [at, entry] = [this.now, this.stored.get(master)];
+    const found = entry && { value: entry.token, ttl: entry.expiresAt - Math.floor(at) };
+    for (const key of this.replay.takeDoubts(`${master}`))
+      this.replay.take({ kind: "reading", ...key, master: `${master}`, from: at, at, found });
   }
 
   private acquire(master: number, worker: number, token: string): boolean {

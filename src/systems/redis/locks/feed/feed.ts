@@ -2,8 +2,9 @@
 // 1. `line-groups.ts` joins it with the rest of its script or transaction.
 // 2. It waits in `time-merge.ts` until `master-feed.ts` knows that no server has an earlier one.
 // 3. `call-filter.ts` asks the sink. That comes last, because what a sink wants depends on the calls before.
+// The keys that the sink is in doubt about are read by `state-reader.ts`, and their states wait in the same merge.
 import { setTimeout as sleep } from "node:timers/promises";
-import type { FeedSink, LockFeed } from "../../../../core/contract/lock-feed";
+import type { FeedEvent, FeedSink, LockFeed } from "../../../../core/contract/lock-feed";
 import type { SessionContext } from "../../../../core/contract/system";
 import { abortFailure, throwIfAborted } from "../../../../core/deadline";
 import { asFailure, Failure } from "../../../../core/failure";
@@ -13,10 +14,12 @@ import type { LockServer } from "../listening";
 import { CallFilter, type CallOrigin } from "./call-filter";
 import { ClockOffsets } from "./clock-offsets";
 import type { LineGroup } from "./line-groups";
-import { MasterFeed } from "./master-feed";
+import { MasterFeed, type MasterListener } from "./master-feed";
 import { TimeMerge } from "./time-merge";
 
 const PROGRESS_INTERVAL_MS = 1_000;
+/** How often the keys that are in doubt are read. Most short holds are settled by their release before that. */
+const READ_INTERVAL_MS = 200;
 
 export class RedisLockFeed implements LockFeed {
   readonly ended: Promise<Failure | undefined>;
@@ -49,7 +52,10 @@ export class RedisLockFeed implements LockFeed {
     throwIfAborted(signal);
     this.hasStarted = this.listRunning().length > 0;
     if (!this.hasStarted) this.end(this.masters[0]?.failure);
-    for (const master of this.listRunning()) this.keepConfirming(master).catch((error: unknown) => master.fail(error));
+    for (const master of this.listRunning())
+      Promise.all([this.keepConfirming(master), this.keepReading(master)]).catch((error: unknown) =>
+        master.fail(error),
+      );
     this.advance();
     return this.failure;
   }
@@ -58,6 +64,9 @@ export class RedisLockFeed implements LockFeed {
   async finish(signal: AbortSignal): Promise<void> {
     this.onAbort(signal, () => this.failAll(abortFailure(signal, text("The recording"))));
     await Promise.all(this.masters.map((master) => master.confirm(true)));
+    this.advance();
+    // The last commands may have raised a doubt.
+    await Promise.all(this.listRunning().map((master) => this.readDoubts(master)));
     this.advance(true);
   }
 
@@ -72,8 +81,13 @@ export class RedisLockFeed implements LockFeed {
       // This may be called from within the merge.
       queueMicrotask(() => this.advance());
     };
+    const appendRead = this.merge.addSequence(({ event }: { readonly weight: number; readonly event: FeedEvent }) => {
+      if (event.at <= missingFrom && !this.stopped.signal.aborted) this.sink.take(event);
+    });
     const master: MasterFeed = new MasterFeed(server.id, server.values, {
       onGap: reportGap,
+      onRead: (event) => appendRead({ weight: 0, event }, event.at),
+      findDatabase: origin.findDatabase,
       addNode: (node) => {
         const filter = new CallFilter({ ...origin, node }, this.sink);
         const append = this.merge.addSequence((group: LineGroup, at) => {
@@ -100,6 +114,20 @@ export class RedisLockFeed implements LockFeed {
       await master.confirm(false);
       this.advance();
     }
+  }
+
+  private async keepReading(master: MasterFeed): Promise<void> {
+    while (master.isRunning) {
+      await sleep(READ_INTERVAL_MS, undefined, { signal: this.stopped.signal, ref: false });
+      await this.readDoubts(master);
+    }
+  }
+
+  private async readDoubts(master: MasterFeed): Promise<void> {
+    const keys = this.sink.takeDoubts?.(master.id);
+    if (!keys?.length) return;
+    await master.read(keys);
+    this.releaseEarly();
   }
 
   /** Lines that wait survive collections, which makes the heap many times larger than they are. */
@@ -148,10 +176,14 @@ export class RedisLockFeed implements LockFeed {
 }
 
 /** If the URLs of the masters name different databases, those hold the same locks, and get the name of the first. */
-function describeOrigin(server: LockServer, all: readonly LockServer[]): CallOrigin {
-  const [home, ...homes] = [server, ...all].map(({ values }) => databaseIn(String(values.url ?? "")));
+function describeOrigin(
+  server: LockServer,
+  all: readonly LockServer[],
+): CallOrigin & Pick<MasterListener, "findDatabase"> {
+  const [home = 0, ...homes] = [server, ...all].map(({ values }) => databaseIn(String(values.url ?? "")));
   return {
     master: server.id,
+    findDatabase: (name) => (name === `${homes[0]}` ? home : Number(name)),
     nameDatabase: (database) =>
       database === home ? `${homes[0]}` : homes.includes(database) ? undefined : `${database}`,
   };

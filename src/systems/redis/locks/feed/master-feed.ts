@@ -1,3 +1,5 @@
+import { groupBy } from "../../../../core/collections/group-by";
+import type { FeedEvent, RecordedKey } from "../../../../core/contract/lock-feed";
 import type { SessionContext, Values } from "../../../../core/contract/system";
 import { asFailure, Failure, isFailure, orFailure } from "../../../../core/failure";
 import { text } from "../../../../core/text";
@@ -13,6 +15,10 @@ import { NodeFeed } from "./node-feed";
 export interface MasterListener {
   /** Returns what takes the groups of one more node. */
   addNode(hostPort: string): (group: LineGroup, at: number) => void;
+  /** Takes what was read from the servers, after the groups up to its time. */
+  onRead(event: FeedEvent): void;
+  /** The number of a database on this master, from its name in a call. */
+  findDatabase(name: string): number;
   /** Called once, if commands are missing from this time on. */
   onGap(failure: Failure, at: number): void;
 }
@@ -28,10 +34,12 @@ export class MasterFeed {
   /** the addresses of the primaries as the cluster or the Sentinels announce them, and when that was last checked */
   private primaries: string | undefined;
   private checkedAt = Date.now();
+  /** A time before the evictions were last counted. */
+  private countedAt = Date.now();
   private confirming: Promise<void> = Promise.resolve();
 
   constructor(
-    private readonly id: string,
+    readonly id: string,
     private readonly values: Values,
     private readonly listener: MasterListener,
   ) {}
@@ -76,8 +84,26 @@ export class MasterFeed {
 
   /** Moves `confirmedUntil` to the present, or else reports a gap. Never rejects. */
   confirm(isLast: boolean): Promise<void> {
-    this.confirming = this.confirming.then(() => this.check(isLast)).catch((error: unknown) => this.fail(error));
-    return this.confirming;
+    return this.enqueue(() => this.check(isLast));
+  }
+
+  /** Passes the state of these keys to the listener. Never rejects. */
+  read(keys: readonly RecordedKey[]): Promise<void> {
+    const { listener, ended } = this;
+    return this.enqueue(async () => {
+      for (const feed of this.nodes) {
+        const own = keys.filter(({ node }) => node === feed.node.hostPort);
+        for (const [database, group] of groupBy(own, (key) => key.database)) {
+          const names = group.map(({ key }) => key);
+          // A user may be allowed to monitor a database, but not to select it. `check` notices a lost server.
+          const states = await feed
+            .readKeys(listener.findDatabase(database), names, ended.signal)
+            .catch(orFailure(ended.signal));
+          for (const state of isFailure(states) ? [] : states)
+            listener.onRead({ kind: "reading", master: this.id, database, ...state });
+        }
+      }
+    });
   }
 
   fail(error: unknown, at = this.findReadUntil()): void {
@@ -99,13 +125,23 @@ export class MasterFeed {
     this.opened?.deployment.close();
   }
 
+  /** Runs one task at a time, since a node waits for only one marker. */
+  private enqueue(task: () => Promise<void>): Promise<void> {
+    this.confirming = this.confirming.then(task).catch((error: unknown) => this.fail(error));
+    return this.confirming;
+  }
+
   private async check(isLast: boolean): Promise<void> {
     const { signal } = this.ended;
     signal.throwIfAborted();
     const isDue = Date.now() - this.checkedAt >= CHECK_INTERVAL_MS;
     if (isDue) await Promise.all(this.nodes.map(({ monitor }) => monitor.check(signal)));
+    const from = this.countedAt;
+    this.countedAt = this.findReadUntil();
+    const evictions = await Promise.all(this.nodes.map((node) => node.hasEvicted(signal)));
     await Promise.all(this.nodes.map((node) => node.catchUp(signal)));
     const until = this.findReadUntil();
+    if (evictions.includes(true)) this.listener.onRead({ kind: "evictions", master: this.id, from, at: until });
     // A former primary prints the writes of the new one, where each expiry looks like another client's DEL.
     if (await this.findReplica(signal)) return this.fail(primaryChanged(this.id), this.confirmedUntil);
     if (isDue || isLast) {

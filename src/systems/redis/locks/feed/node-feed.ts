@@ -1,3 +1,4 @@
+import type { KeyReading } from "../../../../core/contract/lock-feed";
 import { withDeadline } from "../../../../core/deadline";
 import { text } from "../../../../core/text";
 import type { ServerNode } from "../../client/deployment";
@@ -7,6 +8,7 @@ import { getExactTime } from "../../profiler/monitor-line";
 import { NodeMonitor } from "../../profiler/node-monitor";
 import type { ClockOffsets } from "./clock-offsets";
 import { type LineGroup, LineGrouper } from "./line-groups";
+import { StateReader } from "./state-reader";
 
 const CLOCK_SAMPLES = 3;
 const SELECT = /^"select" /i;
@@ -19,13 +21,15 @@ export class NodeFeed {
   /** The time of the last SELECT. A new primary sends one before its first replicated write. */
   selectedAt = 0;
   private offset: number | undefined;
+  private readonly reader: StateReader;
 
   constructor(
     readonly node: ServerNode,
-    home: number,
+    private readonly home: number,
     private readonly timeout: () => number,
     pass: (group: LineGroup, at: number) => void,
   ) {
+    this.reader = new StateReader(node);
     const grouper = new LineGrouper((group) => pass(group, this.advance(getExactTime(group.head))));
     this.monitor = new NodeMonitor(
       { node, home },
@@ -40,6 +44,7 @@ export class NodeFeed {
 
   async start(offsets: ClockOffsets, signal: AbortSignal): Promise<void> {
     await this.monitor.start(signal);
+    await this.hasEvicted(signal);
     let [min, max, time] = [Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY, 0];
     for (let sample = 0; sample < CLOCK_SAMPLES; sample++) {
       const sentAt = Date.now();
@@ -56,6 +61,23 @@ export class NodeFeed {
   /** Resolves once all that the server has run so far has been passed on. */
   async catchUp(signal: AbortSignal): Promise<void> {
     this.advance(await this.mark(signal));
+  }
+
+  /** Reads keys, and resolves once the commands that the server has run before are passed on. */
+  async readKeys(
+    db: number,
+    keys: readonly string[],
+    signal: AbortSignal,
+  ): Promise<readonly Pick<KeyReading, "key" | "found" | "from" | "at">[]> {
+    const { readUntil: before, offset = 0 } = this;
+    const { from, at, states } = await this.reader.readKeys(db, keys, signal);
+    if (states.length) await this.catchUp(signal);
+    const period = from && at ? { from: from + offset, at: at + offset } : { from: before, at: this.readUntil };
+    return states.map((state) => ({ ...state, ...period }));
+  }
+
+  hasEvicted(signal: AbortSignal): Promise<boolean> {
+    return this.reader.hasEvicted(this.home, signal);
   }
 
   /** False if the server does not say. */

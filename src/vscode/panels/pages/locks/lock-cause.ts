@@ -5,8 +5,8 @@ import type { LockStatus } from "../../../../features/locks/snapshot";
 import { listLockRules } from "../../../../features/rules/catalog";
 import { linkRules } from "../../frame/rule-links";
 import type { Cause, NextStep } from "../monitors/cause";
-import { FIND_CLIENTS } from "./lock-page";
-import { stateWord, verdictText } from "./lock-rows";
+import { FIND_CLIENTS, RECORD } from "./lock-page";
+import { hasExpiryHint, stateWord, verdictText } from "./lock-rows";
 
 /** The action that asks to allow editing in a read-only profile, and then plans the release. */
 export const ALLOW_RELEASE = "allowRelease";
@@ -32,8 +32,14 @@ export const explainLock = (lock: LockStatus, offer: LockOffer): Cause => ({
 });
 
 /** A sample has only the holder's token. A recording names who renews the lock, and who keeps trying to acquire it. */
-function offerRecording(step: NextStep, { state, warning }: LockStatus, { actions }: LockOffer): NextStep {
+function offerRecording(step: NextStep, lock: LockStatus, { actions }: LockOffer): NextStep {
+  const { state, warning } = lock;
   if (!actions.includes(FIND_CLIENTS.id)) return step;
+  if (hasExpiryHint(lock))
+    return {
+      advice: text("Often runs to its expiry. Record to see who loses it."),
+      button: { id: RECORD, label: text("Record") },
+    };
   if (state === "stuck") return { ...step, button: FIND_CLIENTS, alternative: step.button };
   return warning ? { ...step, alternative: FIND_CLIENTS } : step;
 }

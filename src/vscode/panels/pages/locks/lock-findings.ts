@@ -15,6 +15,8 @@ const RULE_WORDS: Readonly<Record<HoldRule, Text>> = {
   "lock-expired-in-use": text("Expired in use"),
   "lock-released-by-other": text("Released by another client"),
   "lock-deadlock": text("Deadlock"),
+  "lock-not-released": text("Not released"),
+  "lock-unsafe": text("Acquired unsafely"),
 };
 
 export const needsAttention = (finding: LockFinding): boolean => isProblem(findHoldLevel(finding));

@@ -63,10 +63,20 @@ const findBug = (lock: LockStatus, findings: readonly LockFinding[]): LockFindin
 function rowWord(lock: LockStatus, findings: readonly LockFinding[]): StateWord & { readonly bug?: LockFinding } {
   const own = stateWord(lock);
   const bug = own.tone === "error" ? undefined : findBug(lock, findings);
-  if (!bug) return own;
+  if (!bug) return hasExpiryHint(lock) ? { word: text("Often runs to its expiry"), tone: "info" } : own;
   const { word, tone } = findingWord(bug);
   // What a recording has found may be over by now.
   return { word: isRecorded(bug) ? text("{0} (recorded)", word) : word, tone, bug };
+}
+
+const isUrgent = (lock: LockStatus): boolean => rankLock(lock) <= LOCK_STATES.indexOf("unknown");
+
+export const hasExpiryHint = (lock: LockStatus): boolean => !isUrgent(lock) && lock.oftenExpires === true;
+
+/** A lock in use passes through the healthy states all the time. They share one rank, so that its row stays in place. */
+function rankRow(lock: LockStatus): number {
+  if (isUrgent(lock) || lock.state === "plain") return rankLock(lock);
+  return LOCK_STATES.indexOf(lock.oftenExpires ? "expiring" : "held");
 }
 
 /** Milliseconds after which a lock that is not renewed is listed before the other healthy ones. */
@@ -81,8 +91,10 @@ function withSuspectsFirst(locks: readonly LockStatus[]): readonly LockStatus[] 
     lock.state === "held" && !lock.warning && (lock.heldForMs ?? 0) >= SUSPECT_AFTER_MS && !lock.mayBeHeldLong;
   const suspects = locks.filter(isSuspect).sort((one, other) => (one.heldSince ?? 0) - (other.heldSince ?? 0));
   const others = locks.filter((lock) => !isSuspect(lock));
-  const isUrgent = (lock: LockStatus) => rankLock(lock) <= LOCK_STATES.indexOf("unknown");
-  return [...others.filter(isUrgent), ...suspects, ...others.filter((lock) => !isUrgent(lock))];
+  const healthy = others
+    .filter((lock) => !isUrgent(lock))
+    .sort((one, other) => rankRow(one) - rankRow(other) || (one.id < other.id ? -1 : 1));
+  return [...others.filter(isUrgent), ...suspects, ...healthy];
 }
 
 /** Milliseconds after which the age of the last complete scan is worth showing, since newer locks may be missing. */
@@ -112,7 +124,7 @@ export function lockRow(
     id: lock.id,
     cells: {
       lock: shortLockName(lock),
-      state: write.state(word, { title: closely && (bug?.what ?? verdictText(lock)), sort: bug ? -1 : rankLock(lock) }),
+      state: write.state(word, { title: closely && (bug?.what ?? verdictText(lock)), sort: bug ? -1 : rankRow(lock) }),
       heldFor: heldForCell(lock, write),
       ...(database === undefined ? {} : { database: { text: database, sort: Number(database.slice(2)) } }),
       holder: holderCell(lock, write),

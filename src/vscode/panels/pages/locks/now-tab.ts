@@ -144,7 +144,7 @@ function buildExtras(
       isWatched ? "unwatch" : "watch",
       "reveal",
       FIND.id,
-      ...(recorder.canRecord(connection) && lock.holders.length ? [RECORD] : []),
+      ...(recorder.canRecord(connection) && (lock.holders.length || lock.oftenExpires) ? [RECORD] : []),
       ...(lock.asked && !isWatched ? ["remove"] : []),
       ...(events.canListen(connection) ? [listening ? "unlisten" : "listen"] : []),
     ],

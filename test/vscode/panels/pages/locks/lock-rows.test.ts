@@ -109,14 +109,14 @@ describe("the table of locks", () => {
     assert.equal(table.scan?.text, "Scanned 12,000 of about 1,000,000 keys.");
   });
 
-  it("lists locks that nobody renews before the other healthy ones, oldest first", async () => {
+  it("lists locks that nobody renews before the other healthy ones, oldest first, and those by name in any state", async () => {
     const aged = (name: string, heldForMs: number, more = {}) =>
       held(name, "x", 1, { heldForMs, heldSince: TAKEN_AT - heldForMs, ...more });
     const locks = [held("leaked", "x", null), aged("renewed", 90_000, { state: "renewing" }), aged("a", 20_000)];
     locks.push(aged("b", 40_000), aged("leader", 90_000, { mayBeHeldLong: true }), aged("new", 0));
     assert.deepEqual(
       (await lockTable(snapshot(...locks), reader)).rows.map(({ id }) => id),
-      ["leaked", "b", "a", "renewed", "leader", "new"],
+      ["leaked", "b", "a", "leader", "new", "renewed"],
     );
   });
 

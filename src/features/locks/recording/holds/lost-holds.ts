@@ -1,29 +1,24 @@
 // The holds of one key that ended without their holder. token-evidence.ts and connection-evidence.ts decide which
 // commands show that the holder still relied on one.
-import type { Intent, Token } from "../conventions/commands/step";
-import { type Act, type Attempt, areSeparate, type Hold } from "./hold";
+import { includesToken, type Token } from "../shadow/token";
+import type { Intent } from "../steps/step";
+import { type Act, type Attempt, areSeparate, type Hold, type HoldNotice, type Link } from "./hold";
 
 /** How the locks of one pattern are used. */
 export interface Habits {
   isReleased?: boolean;
   /** true if releases compare a token, so that a plain `DEL` is a cleanup */
   isGuarded?: boolean;
-  /** true if a lock was released on another connection than it was acquired on */
+  /** true if one worker has used several connections for a lock */
   isPooled?: boolean;
   /** true if a holder sends `GET` before its `DEL` */
   readsFirst?: boolean;
 }
 
-/** What ties a command to a holder. */
-export type Link = "token" | "client" | "connection" | "read";
-
 export interface LossContext {
   readonly habits: Habits;
   readonly isLock: boolean;
-  /** Reports a hold that has a `late` command after its expiry. */
-  reportExpiry(hold: Hold, link: Link): void;
-  /** Reports a hold whose `deletion` came from another worker. */
-  reportDeletion(hold: Hold, link: Link): void;
+  notify(notice: HoldNotice): void;
   /** how many holds there is room for */
   countKept(): number;
 }
@@ -36,9 +31,6 @@ export interface Lost {
   hasTokenRetried?: boolean;
   read?: Act;
 }
-
-export const matches = (tokens: readonly Token[], token: Token | undefined): boolean =>
-  tokens.some(({ digest }) => digest === token?.digest);
 
 export class LostHolds {
   /** the latest first */
@@ -65,13 +57,13 @@ export class LostHolds {
   }
 
   hasToken(tokens: readonly Token[]): boolean {
-    return this.entries.some(({ hold }) => matches(tokens, hold.token));
+    return this.entries.some(({ hold }) => includesToken(tokens, hold.token));
   }
 
   /** Returns the latest hold, as still held, if it has this token. */
   revive(tokens: readonly Token[]): Hold | undefined {
     const { hold, hasTokenRetried } = this.entries[0] ?? {};
-    if (!hold || hasTokenRetried || hold.late || !matches(tokens, hold.token)) return undefined;
+    if (!hold || hasTokenRetried || hold.late || !includesToken(tokens, hold.token)) return undefined;
     this.remove(hold);
     return Object.assign(hold, { end: undefined, until: undefined, successor: undefined, deletion: undefined });
   }
@@ -94,13 +86,14 @@ export class LostHolds {
 
   /** Takes a command for the late one of this hold, and reports how the hold was lost. */
   confirm(hold: Hold, act: Act, intent: Intent, link: Link): void {
-    if (hold.late) return;
+    // A release with the token proves what a read has only suggested.
+    if (hold.late && !(hold.late.link === "read" && link === "token")) return;
     if (hold.deletion?.isAmbiguous) {
       if (hold.deletion.former) this.confirm(hold.deletion.former, hold.deletion, intent, link);
       return;
     }
-    hold.late = { at: act.at, client: act.client, command: act.command, intent };
-    if (hold.end === "expired") this.lock.reportExpiry(hold, link);
+    hold.late = { at: act.at, client: act.client, command: act.command, intent, link };
+    if (hold.end === "expired") this.lock.notify({ kind: "usedExpired", hold, link });
     else if (hold.deletion) this.convict(hold, areSeparate(hold.deletion.client, hold.client) ? "client" : link);
   }
 
@@ -110,7 +103,7 @@ export class LostHolds {
     hold.end = "deleted";
     const former = hold.deletion.former ?? hold.deletion.suspected;
     if (former) this.confirm(former, hold.deletion, "release", link);
-    this.lock.reportDeletion(hold, link);
+    this.lock.notify({ kind: "deletedByOther", hold, link });
   }
 
   remove(hold: Hold): void {

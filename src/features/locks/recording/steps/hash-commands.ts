@@ -1,6 +1,10 @@
 // What acquires, renews and releases a hash with a count for each holder: Redisson's locks, and those modeled on them.
-import { parseChannel, parseThread } from "../redisson";
-import { computeDigest, DELETES, findCommand, findTtl, type ScriptRun, type Step, type Token, toToken } from "./step";
+
+import type { Words } from "../../../../core/contract/lock-feed";
+import { parseChannel, parseThread } from "../../conventions/redisson";
+import { DELETES } from "../shadow/operations";
+import { computeDigest, type Token, toToken } from "../shadow/token";
+import { findCommand, findTtl, type ScriptRun, type Step } from "./step";
 
 /** The field in which a read-write lock says whether readers or a writer have it. */
 const MODE = "mode";
@@ -14,8 +18,12 @@ function toHolderToken(field: string): Token {
 /** Only the script of a release is given the waiters' channel, or the latch that makes its retry safe. */
 const isReleaseKey = (key: string): boolean => key.startsWith("redisson_unlock_latch") || parseChannel(key).length > 0;
 
+/** Recognizes `isHeldByCurrentThread()`. */
+export const interpretHashCommand = ([name, , field = ""]: Words): Step | undefined =>
+  name === "HEXISTS" && parseThread(field) !== undefined ? { kind: "ask", token: toHolderToken(field) } : undefined;
+
 /** Undefined if the script did not treat the key as such a lock. */
-export function interpretHashScript({ at, keys, args, commands, isNamed }: ScriptRun): Step | undefined {
+export function interpretHashScript({ operations, keys, args, commands, isNamed }: ScriptRun): Step | undefined {
   const isHolder = (field: string) => parseThread(field) !== undefined || (isNamed && args.includes(field));
   const own = commands.filter(([name = "", , field = ""]) => name.startsWith("H") && isHolder(field));
   const onMode = commands.filter(([name = "", , field]) => name.startsWith("H") && field === MODE);
@@ -26,10 +34,10 @@ export function interpretHashScript({ at, keys, args, commands, isNamed }: Scrip
   // A reader that fails has asked for the writer's field of its thread.
   const field = write?.[2] ?? (onMode.length ? undefined : own[0]?.[2]) ?? args.find(parseThread);
   const deletes = findCommand(commands, [...DELETES, "HDEL"]) !== undefined;
-  if (field === undefined) return deletes ? { kind: "delete", isCleanup: false } : undefined;
+  if (field === undefined) return deletes ? { kind: "delete", scope: "single" } : undefined;
   const token = toHolderToken(field);
-  const ttl = findTtl(commands, at);
-  const guarded = { kind: "guarded", tokens: [token], ttl } as const;
+  const ttl = findTtl(operations);
+  const guarded = { kind: "guarded", tokens: [token] } as const;
   if (deletes) return { ...guarded, intent: "release", succeeded: true };
   if (write?.[3] === "1") {
     const isShared = onMode.length > 0 && !findCommand(onMode, ["HSET"]);

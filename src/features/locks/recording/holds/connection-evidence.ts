@@ -1,6 +1,6 @@
 // What a `DEL`, `EXPIRE` or `GET` shows. Without a token there is only the connection, which may have passed to another
 // worker.
-import { type Act, type Attempt, areSeparate, type Hold } from "./hold";
+import { type Act, type Attempt, areSeparate, type Hold, isEstablished } from "./hold";
 import type { LossContext, Lost, LostHolds } from "./lost-holds";
 
 /** For how long after the expiry, at least, a command without a token is taken for the holder's. */
@@ -9,7 +9,7 @@ const MIN_RETURN_MS = 60_000;
 const MIN_ATTEMPTS = 3;
 
 export class ConnectionEvidence {
-  /** the hold whose holder has just read the key */
+  /** The hold whose holder has read the key, until it is read during another hold. */
   private checked?: Hold;
 
   constructor(
@@ -42,6 +42,7 @@ export class ConnectionEvidence {
 
   noteRead(act: Act, current: Hold | undefined): void {
     if (current?.client === act.client) this.checked = current;
+    else if (this.checked !== current) this.checked = undefined;
     const entry = this.findSender(act, current);
     if (entry?.hold.end !== "expired") return;
     if (!entry.hold.successor) {
@@ -55,6 +56,12 @@ export class ConnectionEvidence {
     if (!current && this.lock.isLock) this.confirmReads();
   }
 
+  /** A client has asked whether the key exists. If it is gone, that client's later commands are a cleanup. */
+  noteProbe(act: Act, current: Hold | undefined): void {
+    const entry = this.findSender(act, current);
+    if (entry?.hold.end === "expired" && !entry.hold.successor) entry.hasClientMovedOn = true;
+  }
+
   /** A `DEL` has found the key free. Each hold has one release, so this one is late, or an earlier one was another's. */
   private noteExtraDeletion(act: Act, sender: Hold | undefined): void {
     const { habits, isLock } = this.lock;
@@ -62,7 +69,9 @@ export class ConnectionEvidence {
     if (!hold) return;
     const mayHaveReleased = hold.deletion && habits.isPooled;
     const isEvident = hold.deletion?.former || (isLock && !mayHaveReleased);
-    const mayBeCleanup = habits.isGuarded || (hold.end === "expired" && !hold.successor);
+    // Without a rival, a key with a constant value may be a throttle that is being reset.
+    const isMeantToBeReleased = isEstablished(hold) && (hold.token?.isUnique || habits.isReleased);
+    const mayBeCleanup = habits.isGuarded || (hold.end === "expired" && !hold.successor && !isMeantToBeReleased);
     if (isEvident && !mayBeCleanup) this.lost.confirm(hold, act, "release", "connection");
     this.lost.remove(hold);
   }
@@ -81,7 +90,8 @@ export class ConnectionEvidence {
     const failed = findFailedAttempt(act, ended);
     if (!former && !failed) {
       const hasChangedConnection = ended.client && ended.client !== act.client && !isSeparate;
-      if (hasChangedConnection && ended.basis !== "assumed") habits.isPooled = true;
+      const mayBeEarlierHolder = lost.entries.some(({ hold }) => !hold.hasStart && hold.successor === ended);
+      if (hasChangedConnection && !mayBeEarlierHolder && ended.basis !== "assumed") habits.isPooled = true;
       return;
     }
     const isLost = former && former.end !== "released";
@@ -89,11 +99,13 @@ export class ConnectionEvidence {
     ended.deletion = { ...act, ...cause, isAmbiguous: former !== sender };
     lost.add(ended);
 
-    const isCertain = sender && isLost && isSeparate && lock.isLock && !habits.isGuarded;
-    if (!isCertain) return;
-    lost.confirm(sender, act, "release", "client");
+    // A holder that has just read its own token deletes the key next.
+    const isEvident = isSeparate || (this.checked === sender && !habits.isPooled && isEstablished(ended));
+    if (!sender || !isLost || !isEvident || !lock.isLock || habits.isGuarded) return;
+    const link = isSeparate ? "client" : "connection";
+    lost.confirm(sender, act, "release", link);
     // An attempt at the very moment of the expiry may have failed.
-    if (!ended.race?.isOpen) lost.convict(ended, "client");
+    if (!ended.race?.isOpen) lost.convict(ended, link);
   }
 
   /** A holder that compares the token itself sends only a `GET` when it is late. */

@@ -1,6 +1,6 @@
 // Joins the attempts of a worker to a wait. A worker is known by its token, and by its connection if that is constant.
-import { BoundedMap } from "../../../core/collections/bounded-map";
-import type { Token } from "../conventions/commands/step";
+import { BoundedMap } from "../../../../core/collections/bounded-map";
+import type { Token } from "../shadow/token";
 import type { Act, Attempt, Client, Wait } from "./hold";
 
 /** Max time between two attempts of one wait. After a longer one, the worker has given up and come back. */
@@ -41,7 +41,6 @@ export function addAttempt(place: Place, earlier: Wait | undefined, act: Act, to
   const { at, client, command } = act;
   const id = earlier?.id ?? formatWaitId(place.key, token, client);
   const wait = continueWait(earlier, place, id, act);
-  const attempt = { at, client, command, token, ttl, wait, round: (earlier?.last?.round ?? 0) + 1 };
   const { streak } = client;
   client.streak = continueWait(
     streak?.key === place.key && !streak.last?.wait.hasWon ? streak : undefined,
@@ -49,6 +48,8 @@ export function addAttempt(place: Place, earlier: Wait | undefined, act: Act, to
     id,
     act,
   );
+  const round = (earlier?.last?.round ?? 0) + 1;
+  const attempt = { at, client, command, token, ttl, wait, round, waitedSince: client.streak.from };
   client.streak.last = attempt;
   wait.last = attempt;
   return attempt;

@@ -1,8 +1,8 @@
 // Rewrites the commands on a lock that the profile describes, as if it were a string that has only its holder.
 import type { Words } from "../../../../core/contract/lock-feed";
 import type { OwnConvention } from "../../../../core/contract/locks";
-import { parseOwnHolder, toBinary } from "../own";
-import { SETS } from "./string-commands";
+import { parseOwnHolder, toBinary } from "../../conventions/own";
+import { SETS } from "../shadow/operations";
 
 /** The holder that a value names. A release may pass either. */
 export const toOwnHolder = (own: OwnConvention, word: string): string =>

@@ -1,6 +1,7 @@
 // What the replay knows of holds and waits. Later commands correct it, so most fields can change.
-import { shownToken } from "../convention";
-import type { Intent, Token } from "../conventions/commands/step";
+import { shownToken } from "../../convention";
+import type { Token } from "../shadow/token";
+import type { DeleteStep, Intent } from "../steps/step";
 
 /** One connection, or all that cannot be told apart. */
 export interface Client {
@@ -10,6 +11,8 @@ export interface Client {
   streak?: Wait;
   /** when it last listed keys, as a cleanup does */
   listedAt?: number;
+  /** True once it has released a lock that it was also waiting for, which takes two workers. */
+  isShared?: boolean;
 }
 
 /** A command that a finding may show. */
@@ -25,13 +28,15 @@ export interface Attempt extends Act {
   readonly wait: Wait;
   /** How many attempts its token has made on this master. The masters of a RedLock agree on it. */
   readonly round: number;
+  /** Since when its connection has tried, whatever the tokens. */
+  readonly waitedSince: number;
 }
 
 /** One worker's attempts to acquire one key. */
 export interface Wait {
   /** the key, and the token or connection */
   readonly id: string;
-  /** the `id` of its `RecordedLock`, and that of its `KeyReplay` */
+  /** the `id` of its `RecordedLock`, and that of its `KeyHolds` */
   readonly lock: string;
   readonly key: number;
   readonly from: number;
@@ -50,25 +55,31 @@ export interface Hold {
   from: number;
   /** false if it was only found, so that it began before `from` */
   hasStart: boolean;
-  /** infinite if it has no time to live, or if that is unknown */
-  expiresAt: number;
   /** absent while the holder is unknown */
   owner?: Attempt;
   token?: Token;
   client?: Client;
-  /** "assumed": the key may have been taken already · "inferred": it was free · "proven": a script's branch shows it */
+  /** "assumed": the key may have been taken already · "inferred": it was free · "proven": a script's branch or a read shows it */
   basis: "assumed" | "inferred" | "proven";
   /** The attempts around an expiry, of which one has won. `isOpen`: the next one may still be the winner. */
   race?: { attempts: Attempt[]; readonly until: number; isOpen: boolean };
   /** true if the owner has behaved as if it did not have the lock */
   isDisputed?: boolean;
   renewal?: Act;
+  /** The attempts that have failed on it: the time of the first, and the latest. */
+  refusals?: { readonly from: number; last: Attempt };
+  /** The latest call that had its token, and left the key alone. */
+  check?: Act & { readonly intent: Intent };
+  /** A release by its client that had an unknown token. */
+  misrelease?: Act;
+  /** What took the key away before its time, unless that was the holder's release. Nothing shows why a key has "vanished". */
+  removal?: { readonly cause: DeleteStep["scope"] | "overwrite" | "vanished"; readonly act?: Act };
   until?: number;
   end?: "released" | "expired" | "deleted" | "unknown";
-  /** the next hold after its expiry */
+  /** the next hold after its expiry or removal */
   successor?: Hold;
   /** its holder's first release or renewal after it had lost the lock */
-  late?: Act & { readonly intent: Intent };
+  late?: Act & { readonly intent: Intent; readonly link?: Link };
   /** the deletion that ended it, if another worker may have sent that */
   deletion?: Act & {
     /** that worker's lost hold */
@@ -77,12 +88,27 @@ export interface Hold {
     readonly suspected?: Hold;
     /** that worker's failed attempt, if it has had no hold */
     readonly failed?: Act;
-    /** that worker's acquisition afterwards, if it has taken the lock by force */
-    readonly takeover?: Act;
     /** true if the two share their connections, so that it is unknown which of them released first */
     readonly isAmbiguous: boolean;
   };
 }
+
+/** What ties a command to a holder. */
+export type Link = "token" | "client" | "connection" | "read";
+
+/** What the holds of a key tell the rules. */
+export type HoldNotice =
+  /** The holder has relied on a hold that had expired, or another worker's `deletion` has ended the hold. */
+  | { readonly kind: "usedExpired" | "deletedByOther"; readonly hold: Hold; readonly link: Link }
+  /** The holder's `check` has come after the hold's `removal`. */
+  | { readonly kind: "usedRemoved"; readonly hold: Hold }
+  /** The hold is about to expire at this time, and is still the current one. */
+  | { readonly kind: "expiring"; readonly hold: Hold; readonly at: number }
+  | { readonly kind: "released"; readonly hold: Hold }
+  /** The hold has got its time to live from a command of its own. */
+  | { readonly kind: "expirySet"; readonly hold: Hold; readonly act: Act }
+  /** Two workers have written the key without a condition, and both have released it. */
+  | { readonly kind: "overlapped"; readonly hold: Hold; readonly other: Hold };
 
 export const labelClient = (client: Client | undefined): string | undefined => {
   const label = client?.name ?? client?.address;
@@ -101,6 +127,23 @@ const findHost = (client: Client | undefined): string | undefined => client?.add
 export const areSeparate = (one: Client, other: Client | undefined): boolean =>
   (one.name !== undefined && other?.name !== undefined && one.name !== other.name) ||
   (one.address !== undefined && other?.address !== undefined && findHost(one) !== findHost(other));
+
+/** Whether a hold is known to have begun at `from`, with its owner's attempt. */
+export const isEstablished = ({ owner, basis, isDisputed }: Hold): boolean =>
+  owner !== undefined && basis !== "assumed" && !isDisputed;
+
+/**
+ * Whether the next hold looks like a nested call of an expired hold's own worker: it waited on the same connection, and
+ * was released just before the outer one. Two tasks that share a connection rarely end together.
+ */
+export function hasNestedSuccessor({ client, from, until = from, successor }: Hold, release: Act): boolean {
+  const wait = successor?.owner?.wait;
+  if (!wait || successor.end !== "released" || successor.token?.thread || client?.address === undefined) return false;
+  const isOwn = successor.client === client && release.client === client && wait.hasOneConnection && !client.isShared;
+  const delay = release.at - (successor.until ?? Infinity);
+  const since = successor.owner?.waitedSince ?? wait.from;
+  return isOwn && since > from && since < until && delay > 0 && delay < (until - from) / 4;
+}
 
 /** Undefined unless its start and its end were seen. */
 export const measureHold = ({ hasStart, from, until, end, late }: Hold): number | undefined =>

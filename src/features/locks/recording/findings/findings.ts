@@ -1,0 +1,72 @@
+// The findings of a recording, and the words that their descriptions share.
+import type { LockName } from "../../../../core/contract/locks";
+import { duration, type Text, text } from "../../../../core/text";
+import { type Act, type Hold, labelClient, labelWorker } from "../holds/hold";
+import { isStrictRule, type LockFinding } from "../snapshot";
+
+/** Max findings of each rule. */
+export const MAX_FINDINGS = 100;
+
+export type Described = Omit<LockFinding, "locks" | "count">;
+
+const formatKey = (locks: LockFinding["locks"], rule: string): string =>
+  [rule, ...locks.map(({ id }) => id).sort()].join(" ");
+
+export class Findings {
+  hasDropped = false;
+  private readonly all = new Map<string, LockFinding>();
+
+  constructor(private readonly selects: (lock: LockName) => boolean = () => true) {}
+
+  /** Returns whether it is kept. A proven finding replaces the description of a probable one. */
+  add(locks: LockFinding["locks"], found: Described): boolean {
+    if (!locks.some((lock) => this.selects(lock))) return false;
+    const key = formatKey(locks, found.rule);
+    const earlier = this.all.get(key);
+    if (!earlier && [...this.all.values()].filter(({ rule }) => rule === found.rule).length >= MAX_FINDINGS) {
+      // A partial result would fail a check that these rules must not fail.
+      this.hasDropped ||= !isStrictRule(found.rule);
+      return false;
+    }
+    const first = earlier && (found.doubt || !earlier.doubt) ? earlier : { ...found, locks };
+    this.all.set(key, { ...first, count: (earlier?.count ?? 0) + 1 });
+    return true;
+  }
+
+  /** Takes back one occurrence, which later commands have disproved. */
+  withdraw(locks: LockFinding["locks"], rule: LockFinding["rule"]): void {
+    const key = formatKey(locks, rule);
+    const found = this.all.get(key);
+    if (found && found.count > 1) this.all.set(key, { ...found, count: found.count - 1 });
+    else this.all.delete(key);
+  }
+
+  /** Copies, since the monitor sets their levels. */
+  list(): LockFinding[] {
+    return [...this.all.values()].map((found) => ({ ...found }));
+  }
+}
+
+/** A duration with tenths of a second, since a hold and its time to live often differ by less than one. */
+export const describeLength = (ms: number): Text =>
+  ms >= 1_000 && ms < 60_000 ? text("{0} s", `${Math.round(ms / 100) / 10}`) : duration(ms);
+
+type Worker = Pick<Hold, "client" | "token">;
+
+export const nameWorker = (worker: Worker): Text | string => labelWorker(worker) ?? text("an unknown client");
+
+/** The clients and commands of a finding, from the commands of each worker. */
+export function listEvidence(
+  workers: readonly (readonly [worker: Worker | undefined, ...acts: (Act | undefined)[]])[],
+): Pick<LockFinding, "clients" | "commands"> {
+  const commands = workers.flatMap(([worker, ...acts]) =>
+    acts.flatMap((act) => {
+      const client = worker?.token?.thread ? labelWorker(worker) : labelClient(act?.client);
+      return act ? [{ at: act.at, client: client ?? "?", command: act.command }] : [];
+    }),
+  );
+  return {
+    clients: [...new Set(workers.flatMap(([worker]) => (worker && labelWorker(worker)) ?? []))],
+    commands: commands.sort((one, other) => one.at - other.at),
+  };
+}

@@ -1,0 +1,107 @@
+// The way to acquire a lock can fail: in two steps, without `NX`, or in two databases.
+// The fault is in the code, so the first lock of a pattern stands for all of them.
+import { getOrCreate } from "../../../../core/collections/group-by";
+import { suggestsElection } from "../../../../core/frameworks/lock-names";
+import { text } from "../../../../core/text";
+import { type Act, areSeparate, type Hold } from "../holds/hold";
+import type { Habits } from "../holds/lost-holds";
+import { identifyRow, type RecordedLock } from "../recorded-lock";
+import { isSameToken } from "../shadow/token";
+import { type Described, type Findings, listEvidence, nameWorker } from "./findings";
+import { describeOverlap } from "./loss-words";
+
+/** Max time between `SETNX` and an `EXPIRE` that belongs to it. */
+const MAX_STEP_MS = 1_000;
+
+const ONE_COMMAND = text("Acquire it in one command: SET key token NX PX milliseconds.");
+const TWO_STEPS = text("If a worker stops between SETNX and EXPIRE, the lock never expires.");
+
+export class UnsafeAcquisitions {
+  /** Tests that run in parallel each have a database, which they flush. */
+  hasSeenFlush = false;
+  private readonly examples = new WeakMap<Habits, RecordedLock>();
+
+  constructor(private readonly findings: Findings) {}
+
+  judgeExpiry(lock: RecordedLock, hold: Hold, act: Act): void {
+    // Without an address, the commands of a transaction look like separate ones.
+    if (!lock.isLock || act.client.address === undefined) return;
+    if (act.at - hold.from > MAX_STEP_MS || areSeparate(act.client, hold.client)) return;
+    this.report([lock], [hold], () => ({
+      at: act.at,
+      what: text("{0} acquires it in one command, and sets its time to live in another.", nameWorker(hold)),
+      why: TWO_STEPS,
+      fix: ONE_COMMAND,
+      ...listEvidence([[hold, hold.owner, act]]),
+    }));
+  }
+
+  /** Adds a current hold whose `EXPIRE` has not come. Its release may still come, so this is only for a snapshot. */
+  addEndless(findings: Findings, lock: RecordedLock, hold: Hold, now: number): void {
+    if (!hold.owner?.command.startsWith("SETNX") || now - hold.from <= MAX_STEP_MS || hold.isDisputed) return;
+    if (!lock.isLock || lock.habits.isReleased || this.examples.has(lock.habits)) return;
+    findings.add([identifyRow(lock)], {
+      rule: "lock-unsafe",
+      at: hold.from,
+      what: text("{0} sent SETNX, and no EXPIRE has followed.", nameWorker(hold)),
+      why: TWO_STEPS,
+      fix: ONE_COMMAND,
+      doubt: text("The holder may have crashed, or may still be working."),
+      ...listEvidence([[hold, hold.owner]]),
+    });
+  }
+
+  reportOverlap(lock: RecordedLock, hold: Hold, other: Hold): void {
+    this.report([lock], [hold, other], () => ({
+      ...describePair(hold, other),
+      why: text(
+        "Their SET has no NX, so it succeeds even if the lock is taken. Reading the key first does not prevent that.",
+      ),
+      fix: ONE_COMMAND,
+      ...(!(hold.client && areSeparate(hold.client, other.client)) && {
+        doubt: text("The two commands may come from one worker."),
+      }),
+    }));
+  }
+
+  /** Judges a hold that has just been released. @param namesakes the locks with its name, in all databases */
+  judgeDatabases(lock: RecordedLock, hold: Hold, namesakes: readonly RecordedLock[]): void {
+    // More than two databases, or workers that compete in each, suggest tenants.
+    if (namesakes.length !== 2 || this.hasSeenFlush || namesakes.every(({ waits }) => waits.length)) return;
+    if (!lock.isLock || !hold.owner || suggestsElection(lock.name)) return;
+    const isRival = (one: Hold) =>
+      one.end === "released" &&
+      (one.until ?? 0) > hold.from &&
+      one.hasStart &&
+      one.client !== hold.client &&
+      !(one.token?.isUnique && isSameToken(one.token, hold.token));
+    const other = namesakes.find((one) => one !== lock)?.holds.findLast(isRival);
+    if (!other) return;
+    this.report(namesakes, [], () => ({
+      ...describePair(hold, other),
+      why: text("They use different databases, and each database has its own keys."),
+      fix: text("Give all workers the same database number."),
+      doubt: text("The databases may belong to separate applications."),
+    }));
+  }
+
+  private report(
+    locks: readonly RecordedLock[],
+    holds: readonly Hold[],
+    describe: () => Omit<Described, "rule">,
+  ): void {
+    const lock = locks.find(({ hasRow }) => hasRow);
+    if (!lock || getOrCreate(this.examples, lock.habits, () => lock) !== lock) return;
+    if (!this.findings.add(locks.map(identifyRow), { rule: "lock-unsafe", ...describe() })) return;
+    for (const one of locks) one.keepScene(holds, [], true);
+  }
+}
+
+function describePair(one: Hold, other: Hold): Pick<Described, "at" | "what" | "clients" | "commands"> {
+  const [first, second] = one.from <= other.from ? [one, other] : [other, one];
+  return {
+    at: second.from,
+    what: describeOverlap(first, second, first.until ?? second.from),
+    ...listEvidence([first, second].map((hold) => [hold, hold.owner])),
+  };
+}

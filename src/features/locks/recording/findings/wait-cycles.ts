@@ -1,0 +1,100 @@
+// Finds holders that wait for each other. Only Redisson names its workers. Elsewhere, a worker is taken to be a token, a
+// connection or a client's name.
+import { groupBy } from "../../../../core/collections/group-by";
+import { suggestsElection } from "../../../../core/frameworks/lock-names";
+import { findCycles } from "../../cycles";
+import type { Attempt, Hold, Wait } from "../holds/hold";
+import { findParts } from "../holds/quorum-holds";
+import { MAX_PAUSE_MS } from "../holds/waits";
+import type { LockTable } from "../lock-table";
+import type { RecordedLock } from "../recorded-lock";
+
+/** A worker has waited for a hold from `from` to `until`. */
+export interface Edge {
+  readonly lock: RecordedLock;
+  readonly hold: Hold;
+  readonly wait: Wait;
+  readonly attempt: Attempt;
+  /** the attempts of its connection, which go on if the worker changes its token */
+  readonly streak?: Wait;
+  readonly from: number;
+  readonly until: number;
+  /** true if it shares its channel with other workers or locks, so that it may have given up unseen */
+  readonly mayHaveLeft: boolean;
+}
+
+/** The ways to tell that the holder of one lock is the worker that waits for another, the most reliable first. */
+const IDENTITIES: readonly ((worker: Pick<Hold, "client" | "token">, wait?: Wait) => unknown)[] = [
+  ({ token }) => token?.thread?.digest ?? token?.digest,
+  ({ token, client }, wait) => (token?.thread || wait?.hasOneConnection === false ? undefined : client),
+  ({ token, client }) => (token?.thread ? undefined : client?.name),
+];
+
+/** Each worker waits for the hold of the next one. A thread that waits for its own hold is a cycle of one. */
+export type Cycle = readonly Edge[];
+
+/** The cycles whose workers have all been waiting for `minMs`. One cycle may be listed for several identities. */
+export function listCycles(table: LockTable, waits: readonly Wait[], now: number, minMs: number): readonly Cycle[] {
+  const edges = waits.flatMap((wait) => listEdges(table, wait, now, minMs));
+  const cycles = (edges.length > 1 ? IDENTITIES : []).flatMap((identify) => {
+    const between = edges.filter(({ attempt, wait, hold }) => {
+      const waiter = identify(attempt, wait);
+      return waiter !== undefined && waiter !== identify(hold);
+    });
+    const byWaiter = groupBy(between, ({ attempt }) => identify(attempt));
+    const waitsFor = new Map([...byWaiter].map(([worker, own]) => [worker, own.map(({ hold }) => identify(hold))]));
+    return findCycles(waitsFor).map((workers) =>
+      workers.flatMap((worker, index) => {
+        const next = workers[(index + 1) % workers.length];
+        return byWaiter.get(worker)?.find(({ hold }) => identify(hold) === next) ?? [];
+      }),
+    );
+  });
+  const own = edges.filter(
+    ({ attempt: { token, wait: ownWait }, wait, hold }) =>
+      wait === ownWait && token.thread && token.thread.digest === hold.token?.thread?.digest,
+  );
+  return [...cycles, ...own.map((edge) => [edge])].filter((cycle) => isBlocked(cycle, minMs));
+}
+
+export const findStart = (cycle: Cycle): number => Math.max(...cycle.map(({ from }) => from));
+
+/** A worker that acquires a lock while it waits is not blocked. */
+function isBlocked(cycle: Cycle, minMs: number): boolean {
+  const from = findStart(cycle);
+  return cycle.every(
+    ({ until, wait }, index) => until - from >= minMs && (cycle.at(index - 1)?.hold.owner?.at ?? 0) <= wait.from,
+  );
+}
+
+function listEdges(table: LockTable, wait: Wait, now: number, minMs: number): readonly Edge[] {
+  const attempt = wait.last;
+  const until = Math.max(wait.until, Math.min(now, wait.blockedUntil));
+  if (!attempt || attempt.wait.hasWon || until - wait.from < minMs || now - until > MAX_PAUSE_MS) return [];
+  const lock = table.get(wait.lock);
+  const key = [...(lock?.keys.values() ?? [])].find(({ id }) => id === wait.key);
+  // Each process may lead one election and stand by for another.
+  if (!lock || !key || suggestsElection(lock.name)) return [];
+  // So may each have set one throttle, and run into the other.
+  if (!lock.isLock && (wait !== attempt.wait || !attempt.token.isUnique)) return [];
+  const streak = attempt.client.streak?.key === wait.key ? attempt.client.streak : undefined;
+  return key.holds.flatMap((hold) => {
+    const from = Math.max(wait.from, hold.from);
+    if (until - from < minMs || key.shadow.expiresAt < until || hold.isDisputed) return [];
+    if (findParts(hold, lock.holds).length < lock.quorum) return [];
+    // A sleeping worker tries again whenever the lock is released.
+    if (attempt.at < hold.from) return [];
+    return [
+      {
+        lock,
+        hold,
+        wait,
+        attempt,
+        streak,
+        from,
+        until,
+        mayHaveLeft: key.subscribed.length > (key.subscribers ? 1 : 0),
+      },
+    ];
+  });
+}

@@ -1,0 +1,35 @@
+import assert from "node:assert/strict";
+import { inEnglish } from "../../../../../src/core/text";
+import { explainLock } from "../../../../../src/vscode/panels/pages/locks/lock-cause";
+import { RECORD } from "../../../../../src/vscode/panels/pages/locks/lock-page";
+import { string } from "../../../../features/locks/entries";
+import { A, B, Story } from "../../../../features/locks/story";
+
+const NAME = "lock:stock";
+
+/** The advice at each sample from the fourth hold on. Samples are 2 seconds apart, and see each hold with these times to live. */
+async function listAdvice(ttls: readonly number[]): Promise<readonly (string | undefined)[]> {
+  const story = new Story(NAME, 1);
+  const all = [];
+  for (const token of [A, B, A, B, A, B]) {
+    for (const ttl of ttls) {
+      const { advice, button } = explainLock(await story.step(2_000, { [NAME]: string(token, ttl) }), {
+        actions: [RECORD],
+      });
+      all.push(advice && `${inEnglish(advice)} [${button?.id}]`);
+    }
+  }
+  return [...new Set(all.slice(3 * ttls.length))];
+}
+
+describe("a lock that changes hands", () => {
+  it("leads to Record in every sample if it often runs to its expiry", async () => {
+    assert.deepEqual(await listAdvice([3_500, 1_500]), [
+      "Often runs to its expiry. Record to see who loses it. [record]",
+    ]);
+  });
+
+  it("gets no advice if it is released early, or is too short for the samples", async () => {
+    for (const ttls of [[9_500, 7_500], [1_900]]) assert.deepEqual(await listAdvice(ttls), [undefined]);
+  });
+});
