@@ -13,7 +13,7 @@ export class HoldFigures {
   private shortestMs = Infinity;
   private longestMs?: number;
   private ttlOfLongest?: number;
-  private latest?: { readonly at: number; readonly ttl: number };
+  private latest?: { at: number; ttl: number };
   /** the number of holds of each length */
   private buckets?: Map<number, number>;
   private isRounded = false;
@@ -72,7 +72,10 @@ export class HoldFigures {
   }
 
   private noteTtl({ at, ttl }: { readonly at: number; readonly ttl: number }): void {
-    if (at >= (this.latest?.at ?? at)) this.latest = { at, ttl };
+    this.latest ??= { at, ttl };
+    if (at < this.latest.at) return;
+    this.latest.at = at;
+    this.latest.ttl = ttl;
   }
 
   private count(ms: number, amount: number): void {

@@ -7,6 +7,7 @@ import { type Hold, type HoldNotice, isEstablished, measureHold, type Wait } fro
 import type { KeyContext, KeyHolds } from "./holds/key-holds";
 import type { Habits } from "./holds/lost-holds";
 import { findParts, joinParts } from "./holds/quorum-holds";
+import { isQuiet, QuietHolds } from "./quiet-holds";
 
 /** The holds before a lock's first finding, and those after it, that its timeline keeps. */
 const SCENE_HOLDS = 8;
@@ -19,13 +20,15 @@ export interface LockContext {
   /** how many holds and waits a lock may keep at present */
   countKept(): number;
   noteLimit(): void;
+  /** Whether another database has a lock of this name. */
+  hasNamesake?(name: string): boolean;
   notify(lock: RecordedLock, notice: HoldNotice): void;
 }
 
 export class RecordedLock implements KeyContext {
   /** by master */
   readonly keys = new Map<string, KeyHolds>();
-  /** oldest first */
+  /** Oldest first, without the quiet ones. */
   holds: Hold[] = [];
   waits: Wait[] = [];
   /** what happened around its first finding */
@@ -33,6 +36,8 @@ export class RecordedLock implements KeyContext {
   private readonly older = new HoldFigures();
   /** the parts of holds that were lost on too few masters so far */
   private lostParts: readonly Hold[] = [];
+  /** These are in the figures already. */
+  private quiet?: QuietHolds;
   private cachedRowId?: string;
 
   /** @param isLock false while the key may be a throttle or a cache entry, which has no row */
@@ -59,11 +64,23 @@ export class RecordedLock implements KeyContext {
   }
 
   get hasRow(): boolean {
-    return this.isLock && this.holds.length > 0 && (this.context.selects?.(identifyRow(this)) ?? true);
+    return (
+      this.isLock &&
+      (this.holds.length > 0 || this.quiet !== undefined) &&
+      (this.context.selects?.(identifyRow(this)) ?? true)
+    );
   }
 
   get isBusy(): boolean {
     return [...this.keys.values()].some(({ isBusy }) => isBusy);
+  }
+
+  /** The latest holds, oldest first. */
+  listHolds(): readonly Hold[] {
+    if (!this.quiet) return this.holds;
+    const all = [...this.holds, ...this.quiet.list()].sort((one, other) => one.from - other.from);
+    // An older hold would be followed by a period in which the lock only seems to be free.
+    return all.filter(({ end }, index) => !end || index >= all.length - this.countKept());
   }
 
   addHold(hold: Hold): void {
@@ -90,6 +107,13 @@ export class RecordedLock implements KeyContext {
     this.habits.isReleased ||= this.isLock;
     this.habits.isGuarded ||= isGuarded && owner?.token.isUnique;
     this.notify({ kind: "released", hold });
+    if (!isGuarded || !isQuiet(hold) || this.holds.at(-1) !== hold) return;
+    // Other masters and databases compare their holds with this one.
+    if (this.hasSeveralMasters || this.context.hasNamesake?.(this.name)) return;
+    this.holds.pop();
+    this.older.add(hold);
+    this.quiet ??= new QuietHolds(hold.master);
+    this.quiet.add(hold, this.countKept());
   }
 
   countKept(): number {
@@ -118,7 +142,11 @@ export class RecordedLock implements KeyContext {
     this.isLock = true;
     const room = SCENE_HOLDS * this.keys.size;
     const parts = involved.flatMap((hold) => (hold ? findParts(hold, [...this.holds, ...this.lostParts]) : []));
-    const holds = [...new Set([...parts, ...this.holds.slice(-3 * room)])];
+    // A hold that is involved may also have a copy among the quiet ones.
+    const others = this.listHolds().filter(
+      (hold) => !parts.some(({ master, from }) => master === hold.master && from === hold.from),
+    );
+    const holds = [...new Set([...parts, ...others.slice(-3 * room)])];
     this.scene = { holds, waits: [...this.waits, ...waits], room, isMinor };
   }
 
@@ -126,6 +154,7 @@ export class RecordedLock implements KeyContext {
   trim(): void {
     const kept = this.context.countKept();
     if (this.waits.length > kept) this.waits = this.waits.slice(-kept);
+    this.quiet?.trim(kept);
     const max = kept * this.context.masters;
     for (let index = 0; index < this.holds.length - max; ) {
       const hold = this.holds[index] as Hold;

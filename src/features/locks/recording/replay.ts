@@ -67,6 +67,7 @@ export class LockReplay implements FeedSink {
       masters,
       notify: (lock, notice) => this.rules.take(lock, notice),
       selects,
+      hasNamesake: (name): boolean => this.table.listNamed(name).length > 1,
       countKept: (): number => Math.max(min, Math.min(max, Math.floor(total / masters / this.table.size))),
       noteLimit: () => this.noteLimit(),
     });
@@ -216,7 +217,8 @@ export class LockReplay implements FeedSink {
     const isSame = known && (name === undefined || (known.name ?? name) === name);
     const client: Client = isSame ? known : { address: address && copyWord(address) };
     if (name) client.name ??= copyWord(name);
-    this.clients.set(id, client);
+    // The order matters only once the map fills up, and renewing it leaves garbage.
+    if (!isSame || this.clients.size > MAX_CLIENTS / 2) this.clients.set(id, client);
     return client;
   }
 

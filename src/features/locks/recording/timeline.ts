@@ -13,7 +13,7 @@ type ClientSpan = Span & { readonly client: string | undefined };
 
 /** Undefined if the lock has had no hold. */
 export function buildTimeline(lock: RecordedLock, now: number): HoldTimeline | undefined {
-  const kept = lock.scene ?? lock;
+  const kept = lock.scene ?? { holds: lock.listHolds(), waits: lock.waits };
   const holds = [...joinParts(kept.holds, lock.quorum)].sort((one, other) => one.from - other.from);
   if (!holds.length) return undefined;
   const held = holds.flatMap((hold) => listSpans(hold, now));

@@ -314,6 +314,23 @@ describe("the replay of locks", () => {
     );
   });
 
+  it("has the latest 60 holds in a timeline, and all in the figures", () => {
+    const lines = Array.from({ length: 70 }, (_, n) => [
+      `${n * 10} a ${set(`$a${n}`)}`,
+      `${n * 10 + 4} a ${release(`$a${n}`)}`,
+    ]);
+    const replay = play([...lines.flat(), `700 b ${set("$b")}`]);
+    const { lanes, isPart } = replay.timeline("lock") ?? assert.fail();
+    assert.deepEqual(
+      lanes.map(({ client, spans }) => [client, spans.length, spans[0]?.from, spans[0]?.until]),
+      [
+        ["a", 59, 110, 114],
+        ["b", 1, 700, 700],
+      ],
+    );
+    assert.deepEqual([replay.snapshot().holds, isPart], [71, true]);
+  });
+
   it("blames the client that began a chain of deletions", () => {
     const lines = [
       `0 1 ${set("$a")}`,

@@ -83,7 +83,7 @@ describe("the shadow of a key", () => {
     it(`equals the server's key after each random command, also if that fails (seed ${seed})`, async () => {
       const [random, client] = [new Random(seed), connect(server, seed)];
       const { finish } = await record({ url: server.url });
-      const truths = [];
+      const truths: { label: string; value: string | null; end: number }[] = [];
       for (let step = 0; step < STEPS; step++) {
         const command = chooseCommand(random, step);
         await client.config("SET", "maxmemory", random.chance(0.1) ? 1 : 0);

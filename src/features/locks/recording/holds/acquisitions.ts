@@ -80,14 +80,14 @@ function infer(key: KeyHolds, attempt: Attempt, operations: readonly Operation[]
   const until = shadow.changedAt + ROUNDING_MS;
   if (shadow.run(operations, at) === "created") {
     const begun = key.begin(at, shadow.doubt === "unseen" ? "assumed" : "inferred", attempt);
-    if (early.length || isAtExpiry) begun.race = { attempts: early, until, isOpen: true };
+    if (early.length || isAtExpiry) begun.race = { attempts: [...early], until, isOpen: true };
   }
   const [hold] = key.holds;
   if (!hold) return;
   if (hold.race?.isOpen) {
     hold.race.isOpen = hold.race.attempts.push(attempt) < MAX_WORKERS && at <= hold.race.until;
     settle(key, hold);
-  } else if (!attempt.wait.hasWon && isAtExpiry && key.early.length < MAX_WORKERS) key.early.push(attempt);
+  } else if (!attempt.wait.hasWon && isAtExpiry && key.early.length < MAX_WORKERS) key.early = [...key.early, attempt];
 }
 
 /** Names the winner of a race if only one worker is left in it. */

@@ -63,7 +63,12 @@ function noteStranger(key: KeyHolds, { tokens, intent }: GuardedStep, act: Act):
   const attempt = findAttempt(key, tokens, act.client);
   if (key.lost.hasDropped && (attempt?.wait.hasWon ?? true)) key.lock.noteLimit();
   const [hold] = key.holds;
-  if (!hold || attempt || intent !== "release" || key.lock.holds.some(({ token }) => includesToken(tokens, token)))
+  if (
+    !hold ||
+    attempt ||
+    intent !== "release" ||
+    key.lock.listHolds().some(({ token }) => includesToken(tokens, token))
+  )
     return;
   if (hold.client === act.client || (act.client.name && hold.client?.name === act.client.name)) hold.misrelease = act;
 }

@@ -10,6 +10,8 @@ import type { Waits } from "./waits";
 
 /** Max workers that hold a key together, race for it, or are blocked on it. */
 export const MAX_WORKERS = 1_000;
+/** One empty list for all keys, since a new one for each hold would outlive the next collection. */
+const NONE: readonly never[] = [];
 const MAX_GUESSES = 4;
 /** A key that is gone this long before its time has expired, since a busy server stamps its commands late. */
 const MAX_EARLY_MS = 30;
@@ -20,7 +22,7 @@ export interface KeyContext extends LossContext {
   readonly name: string;
   readonly hasSeveralMasters: boolean;
   /** The latest holds on all masters. */
-  readonly holds: readonly Hold[];
+  listHolds(): readonly Hold[];
   addHold(hold: Hold): void;
   removeHold(hold: Hold): void;
   noteWait(wait: Wait): void;
@@ -31,7 +33,7 @@ export interface KeyContext extends LossContext {
 export class KeyHolds {
   readonly shadow = new KeyShadow();
   /** There are several only for readers, and none for a value such as the result of an idempotent request. */
-  holds: Hold[] = [];
+  holds: readonly Hold[] = NONE;
   /** The workers that sleep on a channel. */
   subscribed: Wait[] = [];
   subscribers = 0;
@@ -40,11 +42,11 @@ export class KeyHolds {
   readonly byConnection: ConnectionEvidence;
   plainWrites?: PlainWrites;
   /** Expired holds that were failed attempts if the key turns out to have been held since before the start. */
-  guesses: readonly Hold[] = [];
+  guesses: readonly Hold[] = NONE;
   /** An assumed hold that another connection has deleted. It was an earlier holder's if its owner tries again. */
   passed?: { readonly hold: Hold; readonly act: Act; readonly guesses: readonly Hold[] };
   /** The attempts that seemed to fail, just before the expiry. */
-  early: Attempt[] = [];
+  early: readonly Attempt[] = NONE;
   /** The server that has the key, if the master is a cluster. */
   node?: string;
   isString = false;
@@ -114,7 +116,7 @@ export class KeyHolds {
     Object.assign(hold, { token: holder.token, client: holder.client, hasStart: false });
     if (!hold.end) this.shadow.state = { value: holder.token, expiresAt: Infinity };
     for (const guess of this.guesses) if (!guess.late) this.discard(guess);
-    this.guesses = [];
+    this.guesses = NONE;
   }
 
   findHold(tokens: readonly Token[]): Hold | undefined {
@@ -131,7 +133,7 @@ export class KeyHolds {
       this.lock.noteLimit();
     }
     this.holds = [...this.holds, hold];
-    this.early = [];
+    this.early = NONE;
     this.plainWrites = undefined;
     this.lost.noteSuccessor(hold);
     this.byToken.noteSuccessor(hold);
@@ -159,13 +161,13 @@ export class KeyHolds {
     hold.race = undefined;
     hold.isDisputed = false;
     hold.check = undefined;
-    this.guesses = [];
+    this.guesses = NONE;
     this.shadow.correct(this.shadow.state);
   }
 
   noteRenewal(hold: Hold, act: Act): void {
     hold.renewal = act;
-    this.early = [];
+    this.early = NONE;
   }
 
   discard(hold: Hold): void {
@@ -178,11 +180,11 @@ export class KeyHolds {
   end(hold: Hold, end: Hold["end"], at: number): void {
     hold.end = end;
     hold.until = Math.max(at, hold.from);
-    this.holds = this.holds.filter((other) => other !== hold);
+    this.holds = this.holds.length > 1 ? this.holds.filter((other) => other !== hold) : NONE;
     const waiter = hold.refusals?.last;
     if (end === "released" && waiter && waiter.at > hold.from && waiter.client === hold.client)
       waiter.client.isShared = true;
-    if (end !== "expired") this.early = [];
+    if (end !== "expired") this.early = NONE;
     // Nothing shows when a worker leaves a common channel, but it would wake up now.
     if (!this.subscribers) for (const wait of this.subscribed.splice(0)) wait.blockedUntil = at;
   }

@@ -10,7 +10,7 @@ const MAX_WAITS = 5_000;
 type Place = Pick<Wait, "lock" | "key">;
 
 export const formatWaitId = (key: number, token: Token, client: Client): string =>
-  [key, token.digest, token.isUnique ? "" : client.address].join(" ");
+  [key, token.digest.toString(32), token.isUnique ? "" : client.address].join(" ");
 
 export class Waits {
   /** Kept apart, so that single attempts and throttles do not push out the workers that wait for a lock. */
@@ -55,9 +55,21 @@ export function addAttempt(place: Place, earlier: Wait | undefined, act: Act, to
   return attempt;
 }
 
-function continueWait(wait: Wait | undefined, { lock, key }: Place, id: string, { at, client }: Act): Wait {
+export const beginWait = ({ lock, key }: Place, id: string, at: number): Wait => ({
+  id,
+  lock,
+  key,
+  from: at,
+  until: at,
+  attempts: 1,
+  blockedUntil: 0,
+  hasOneConnection: true,
+  hasWon: false,
+});
+
+function continueWait(wait: Wait | undefined, place: Place, id: string, { at, client }: Act): Wait {
   if (!wait || wait.hasWon || at > Math.max(wait.until, wait.blockedUntil) + MAX_PAUSE_MS)
-    return { id, lock, key, from: at, until: at, attempts: 1, blockedUntil: 0, hasOneConnection: true, hasWon: false };
+    return beginWait(place, id, at);
   wait.until = at;
   wait.attempts++;
   wait.blockedUntil = 0;
