@@ -16,9 +16,11 @@ export class Witness {
   constructor(server: RedisServer) {
     this.client = writer(server);
     this.child = spawn("redis-cli", ["-h", "127.0.0.1", "-p", `${server.port}`, "monitor"]);
-    createInterface({ input: this.child.stdout }).on("line", (line) =>
-      this.lastUses.set(line.split('"', 4)[3], ++this.lines),
-    );
+    createInterface({ input: this.child.stdout }).on("line", (line) => {
+      const [, command, , key] = line.split('"', 4);
+      // These are the reads of the recording, and no worker's attempt.
+      if (!/^(?:PTTL|GETRANGE)$/i.test(command ?? "")) this.lastUses.set(key, ++this.lines);
+    });
   }
 
   /** Returns a function that says whether a command has used the key since this call. */

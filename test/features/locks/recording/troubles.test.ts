@@ -238,6 +238,10 @@ const TROUBLES: Readonly<Record<string, Trouble>> = {
     twins: { "a task that tries until its key has expired": nest("$b") },
   },
   "a nested call with the same token": { lines: [...nest("$a"), `1011 a ${refused("$a")}`], rules: "deadlock?" },
+  "a nested call that releases with DEL": {
+    lines: [...nest("$b").slice(0, -1), "1010 a DEL lock", "1011 a DEL lock"],
+    rules: "deadlock?",
+  },
   "a slow task on a shared connection": { lines: [...nest("$b"), `1900 a ${refused("$a")}`], rules: "expired-in-use" },
   "a cycle that an expiry ends": {
     lines: [...crossUntilExpiry, `3010 a ${refused("$a", "lock:x")}`, `3010 b ${refused("$b", "lock:y")}`],

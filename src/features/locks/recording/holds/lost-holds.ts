@@ -2,7 +2,10 @@
 // commands show that the holder still relied on one.
 import { includesToken, type Token } from "../shadow/token";
 import type { Intent } from "../steps/step";
-import { type Act, type Attempt, areSeparate, type Hold, type HoldNotice, type Link } from "./hold";
+import { type Act, type Attempt, areSeparate, type Hold, type HoldNotice, hasNestedSuccessor, type Link } from "./hold";
+
+/** Max time between two plain `DEL`s that end a nested call and its outer one. Nothing else shows their order. */
+const MAX_NESTED_MS = 20;
 
 /** How the locks of one pattern are used. */
 export interface Habits {
@@ -89,7 +92,9 @@ export class LostHolds {
     // A release with the token proves what a read has only suggested.
     if (hold.late && !(hold.late.link === "read" && link === "token")) return;
     if (hold.deletion?.isAmbiguous) {
-      if (hold.deletion.former) this.confirm(hold.deletion.former, hold.deletion, intent, link);
+      const { former, at } = hold.deletion;
+      const isNested = former && act.at - at <= MAX_NESTED_MS && hasNestedSuccessor(former, act);
+      if (former) this.confirm(former, isNested ? act : hold.deletion, intent, link);
       return;
     }
     hold.late = { at: act.at, client: act.client, command: act.command, intent, link };

@@ -63,7 +63,7 @@ const findBug = (lock: LockStatus, findings: readonly LockFinding[]): LockFindin
 function rowWord(lock: LockStatus, findings: readonly LockFinding[]): StateWord & { readonly bug?: LockFinding } {
   const own = stateWord(lock);
   const bug = own.tone === "error" ? undefined : findBug(lock, findings);
-  if (!bug) return hasExpiryHint(lock) ? { word: text("Often runs to its expiry"), tone: "info" } : own;
+  if (!bug) return hasExpiryHint(lock) ? { word: text("Often expires"), tone: "info" } : own;
   const { word, tone } = findingWord(bug);
   // What a recording has found may be over by now.
   return { word: isRecorded(bug) ? text("{0} (recorded)", word) : word, tone, bug };
