@@ -372,7 +372,10 @@ export interface ApiLagPoint {
 }
 
 export interface ApiLagEvent {
-  /** `outage`: no members · `stall`: no progress · `restarts`: members left and rejoined · `reset`: an offset was set */
+  /**
+   * `outage`: no members · `stall`: no progress · `restarts`: members left and rejoined · `reset`: an offset was set ·
+   * `loss`: records were probably deleted unread
+   */
   readonly kind: string;
   /** Milliseconds since 1970. It may be before `since`. */
   readonly from: number;

@@ -28,6 +28,8 @@ export interface PartitionPast {
   readonly ends?: readonly (bigint | undefined)[];
   /** A time by which the offset at the present commit had been written, as early as can be shown. It may be before `since`. */
   readonly nextWrittenAt?: number;
+  /** The age at which the topic deletes records. */
+  readonly retentionMs?: number;
   /** The state of a queue at each of the `times`. */
   readonly backlogs?: readonly (PastBacklog | undefined)[];
 }
@@ -66,4 +68,13 @@ export interface MemberChange {
   readonly mayBeStart?: boolean;
   /** The client ID of one that is new. */
   readonly client?: string;
+  /** The members that are new, or that were there when knowledge begins. */
+  readonly added?: readonly PastMember[];
+  /** The IDs of the members that have left. */
+  readonly removed?: readonly string[];
+}
+
+export interface PastMember {
+  readonly id: string;
+  readonly client: string;
 }

@@ -144,6 +144,8 @@ export interface LagRequest {
   readonly describe: "all" | ReadonlySet<string>;
   /** True: only summaries and watches wait for it, so a scan for new groups may be put off to spare the server. */
   readonly isBackground?: boolean;
+  /** True: a group also gets the partitions of its topics that have records, but neither a commit nor a member. */
+  readonly includesUnread?: boolean;
 }
 
 export interface PastRequest {
@@ -191,6 +193,8 @@ export interface GroupSample {
   readonly members?: readonly MemberSample[];
   /** the partitions with a commit, and those assigned to a member that was read; sorted by topic and partition */
   readonly partitions: readonly PartitionSample[];
+  /** With `includesUnread`, the number of such partitions of a group that `isSimple`. It may skip them on purpose, so they are not listed. */
+  readonly skippedPartitions?: number;
   /** topics with commits that no member of a stable group subscribes to; absent if there are none, or it is not known */
   readonly leftTopics?: readonly string[];
   /** true: no consumer has joined it here, and its commits are those that MirrorMaker has copied from another cluster */
@@ -285,6 +289,10 @@ export interface RecordTime extends Position {
   readonly found?: bigint;
   /** true: the record is part of a transaction whose outcome was not read */
   readonly mayBeAborted?: boolean;
+  /** True: aborted records were passed over. Like the next member, it is set only with `skipAborted`. */
+  readonly followsAborted?: boolean;
+  /** Until when a transaction hid the record from consumers of committed records, as far as that was read. */
+  readonly hiddenUntil?: number;
 }
 
 export interface Retention {

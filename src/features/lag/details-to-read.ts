@@ -7,6 +7,7 @@ import type {
   RecordTime,
 } from "../../core/contract/lag";
 import {
+  countUncommitted,
   isMemberless,
   knownRecord,
   type Limits,
@@ -69,8 +70,8 @@ export class DetailRequests {
     for (const { history, row, position, end } of this.rows) {
       const response = byKey.get(positionKey(position));
       if (!response) continue;
-      const { offset, timestamp, found, mayBeAborted } = response;
-      history.records.set(row, { offset, end, timestamp, found, mayBeAborted });
+      const { offset, timestamp, found, mayBeAborted, hiddenUntil } = response;
+      history.records.set(row, { offset, end, timestamp, found, mayBeAborted, hiddenUntil });
     }
   }
 
@@ -134,6 +135,11 @@ function selectDetails(context: GroupContext, row: number, partition: PartitionS
   // An alarm from one sample is false if the group has left the topic, which only its members tell.
   if (isLive && isOutsideLog(partition)) wantMembers(context, true);
   else if (isLive && (problem?.kind === "deleted" || history.rewinds.has(row))) wantMembers(context, false);
+  if (group.phase === "stable" && countUncommitted(partition)) {
+    // Only the members tell whether anybody reads it.
+    wantMembers(context, true);
+    if (partition.member === undefined) wantRecord(context, row, partition, false);
+  }
   if (!lag || problem) return;
   const waited = takenAt - at(history.waitingSince, row);
   if (isLive && group.kind === "stream") {
@@ -162,7 +168,7 @@ function wantRecord(context: GroupContext, row: number, sample: PartitionSample,
   const { wants, group, history, isVisible } = context;
   const { topic, partition, lag = 0n, end = 0n } = sample;
   if (wants.topics.size < MAX_LOOKUPS) wants.topics.add(topic);
-  const offset = nextReadableOffset(sample);
+  const offset = nextReadableOffset(sample) ?? sample.logStart;
   const known = knownRecord(history, row, sample);
   const skipAborted = isSuspect || isMemberless(group.phase);
   // The outcome of a transaction can be read only after it has ended.

@@ -3,7 +3,7 @@ import { count, duration, type Figure, type Text, text } from "../../core/text";
 import type { GroupHistory, Hold, KnownRecord, LagTrend, OpenTransaction, Rewind } from "./history";
 import { LAG_KINDS } from "./kinds";
 import type { Membership } from "./past/membership";
-import type { TimeLag, VerdictState } from "./snapshot";
+import type { Rates, TimeLag, VerdictState } from "./snapshot";
 
 /** The input of a rule for one partition: the sample and its history. Times are in milliseconds. */
 export interface Facts {
@@ -15,6 +15,8 @@ export interface Facts {
   readonly elsewhere?: Elsewhere;
   /** present only if the verdict rests on it */
   readonly decline?: Decline;
+  /** The time of the first record of a partition without a commit, if it was read. */
+  readonly oldestAt?: number;
 }
 
 /** The falling total lag of a partition's owner. */
@@ -53,6 +55,10 @@ export interface GroupFacts {
   readonly members: ReadonlyMap<string, MemberSample>;
   readonly leftTopics: ReadonlySet<string>;
   readonly membership?: Membership;
+  /** Only during a rebalance, which hides the owners: whether a consumer has just been working through a backlog. */
+  readonly wasBusy?: boolean;
+  /** See `GroupHistory`. */
+  readonly smallestBatch?: bigint;
   /** True: its past is being read. */
   readonly awaitsPast?: boolean;
   /** True: it seems to commit one offset too low. Absent: it may. See `commitsOneShort`. */
@@ -91,6 +97,8 @@ export interface PartitionHistory {
   /** the record at the group's current position, if it was read */
   readonly record?: KnownRecord;
   readonly course?: LagTrend;
+  /** The rates of a consumer that commits rarely, if each commit leaves it further behind. */
+  readonly slipping?: Required<Rates>;
   readonly timeLag?: TimeLag;
   /** When the next record arrived, estimated from the end offsets. Absent if that was before the first sample. */
   readonly passedAt?: number;
@@ -107,6 +115,8 @@ export interface Standstill {
   readonly arrivedAt?: number;
   /** true: an earlier sample was judged stuck at the current commit */
   readonly wasStuck: boolean;
+  /** Only during a rebalance: whether records arrived in the middle of the wait, which shows that the brokers were up. */
+  readonly wasFed?: boolean;
 }
 
 /** A prediction of when retention deletes records that the group has not read. */
@@ -131,6 +141,10 @@ export function nextReadableOffset({ committed, logStart, end, lag }: PartitionS
   if (committed === undefined) return end === undefined || lag === undefined ? undefined : end - lag;
   return logStart !== undefined && logStart > committed ? logStart : committed;
 }
+
+/** The number of offsets in a partition without a commit; 0 for any other. */
+export const countUncommitted = ({ committed, lag, logStart, end, problem }: PartitionSample): bigint =>
+  committed === undefined && lag === undefined && !problem && end !== undefined ? end - (logStart ?? end) : 0n;
 
 /** How long records have been waiting after the current commit. */
 export const waited = ({ group, seen }: Facts): number => (seen ? group.takenAt - seen.waitingSince : 0);
@@ -214,6 +228,10 @@ export const LIMITS = {
   maxStallTimeoutInCommits: 3,
   /** How long a partition may have no owner between two steps of a rebalance. */
   settle: 30 * SECOND,
+  /** How long a dead member stays in its group: Kafka's default `session.timeout.ms`. */
+  session: 45 * SECOND,
+  /** How long a consumer may take to notice a new partition: Kafka's default `metadata.max.age.ms`. */
+  discovery: 5 * MINUTE,
   /** How long after its start a group that has lost its members again counts as restarting, not as a leftover. */
   restart: MINUTE,
   /**
@@ -238,6 +256,8 @@ export type Inputs = Readonly<Record<string, string | number | boolean | null>>;
 /** One way to judge a partition. The first of `RULES` that holds decides. */
 export interface Rule {
   readonly state: VerdictState;
+  /** True: it explains why the group rebalances or has no members, and so comes before those verdicts. */
+  readonly explainsPhase?: boolean;
   holds(facts: Facts): boolean;
   /** the rule itself, as one sentence */
   rule(facts: Facts): Text;
@@ -281,7 +301,7 @@ export function pace(perSecond: number): Figure {
  */
 export function knownRecord(history: GroupHistory, row: number, sample: PartitionSample): KnownRecord | undefined {
   const record = history.records.get(row);
-  if (!record || record.offset !== nextReadableOffset(sample)) return undefined;
+  if (!record || record.offset !== (nextReadableOffset(sample) ?? sample.logStart)) return undefined;
   const isThere = record.timestamp !== undefined || record.found !== undefined;
   return isThere || record.end === sample.end ? record : undefined;
 }

@@ -1,6 +1,5 @@
 import type { Rule } from "./facts";
 import type { JudgedPartition } from "./judged";
-import { CRASH_LOOP } from "./rules/restart-rules";
 import { LEFT } from "./rules/rules";
 import { ONE_SHORT } from "./rules/standing-rules";
 import { type Rates, type TimeLag, VERDICTS, verdictRank } from "./snapshot";
@@ -14,7 +13,7 @@ const HOT_RATE = 1;
  * consumer, and a commit that is too low matters more than a plain OK.
  */
 function rankRule(rule: Rule): number {
-  if (rule === CRASH_LOOP) return verdictRank("STOPPED") - 0.5;
+  if (rule.explainsPhase) return verdictRank("STOPPED") - 0.5;
   return verdictRank(rule.state) - (rule === ONE_SHORT ? 0.5 : 0);
 }
 
@@ -49,7 +48,7 @@ export class GroupSummary {
     this.writes[row] = rates.in === undefined || isLeft ? Number.NaN : rates.in;
     // Nothing can wait in a partition without records, whether something was committed or not.
     if (lag === undefined)
-      this.complete &&= !sample.problem && sample.end !== undefined && sample.end === sample.logStart;
+      this.complete &&= !sample.problem && sample.end !== undefined && (isLeft || sample.end === sample.logStart);
     else if (lag || this.total === undefined) this.total = (this.total ?? 0n) + lag;
     if (isLeft) {
       if (lag) this.leftLag = (this.leftLag ?? 0n) + lag;
@@ -59,7 +58,7 @@ export class GroupSummary {
     const { timeLag } = seen ?? {};
     if (timeLag && timeLag.ms > (this.timeLag?.ms ?? -1)) this.timeLag = timeLag;
     // In a crash loop, the lags overtake each other, so the partition that stopped first is named.
-    const weight = decided === CRASH_LOOP ? -(seen?.standingSince ?? 0) : (lag ?? -1n);
+    const weight = decided?.explainsPhase ? -(seen?.standingSince ?? 0) : (lag ?? -1n);
     if (decided) this.compare(row, rankRule(decided), seen?.loss?.near ?? false, weight);
   }
 

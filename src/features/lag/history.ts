@@ -44,6 +44,7 @@ export interface KnownRecord {
   /** the offset of that record */
   readonly found?: bigint;
   readonly mayBeAborted?: boolean;
+  readonly hiddenUntil?: number;
 }
 
 /**
@@ -112,6 +113,8 @@ export class GroupHistory {
   resumedAt = Number.NaN;
   /** When its consumers last started after a stop, according to the server's past. */
   startedAt = 0;
+  /** The fewest records in a kept batch of a streaming query. */
+  smallestBatch?: bigint;
   /** What the last judgment has concluded. Everything else here was observed. */
   concluded = NO_CONCLUSIONS;
   phase?: GroupSample["phase"];
@@ -174,7 +177,7 @@ export class GroupHistory {
     moved.kept = Math.min(this.kept, slots);
     moved.head = moved.kept - 1;
     Object.assign(moved, { takenAt, phase, phaseSince, assignedAt, editedUntil, memberIds });
-    Object.assign(moved, { sampledSince, resumedAt, startedAt });
+    Object.assign(moved, { sampledSince, resumedAt, startedAt, smallestBatch: this.smallestBatch });
     moved.ends.fill(Number.NaN);
     moved.lags.fill(Number.NaN);
     const old = this.rowsByKey();
@@ -448,4 +451,18 @@ export function findArrival(history: GroupHistory, row: number, offset: bigint):
     if (end > distance) since = at(history.times, slot);
   }
   return { since };
+}
+
+/** Whether the kept samples of a period show that records were written in it. */
+export function hasGrownBetween(history: GroupHistory, row: number, from: number, to: number): boolean {
+  let last: number | undefined;
+  for (let age = 0; age < history.kept; age++) {
+    const slot = history.slot(age);
+    const [time, end] = [at(history.times, slot), at(history.ends, history.cell(row, slot))];
+    if (time < from) break;
+    if (time > to || Number.isNaN(end)) continue;
+    last ??= end;
+    if (end < last) return true;
+  }
+  return false;
 }

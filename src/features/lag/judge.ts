@@ -2,7 +2,7 @@ import type { GroupSample, MemberSample, PartitionSample, Retention } from "../.
 import { type Conclusions, stampRows } from "./conclusions";
 import { withFailure } from "./consumer-failure";
 import { MemberProgress } from "./elsewhere";
-import { type Facts, type GroupFacts, isMemberless, type Limits, type Rule } from "./facts";
+import { type Facts, type GroupFacts, isMemberless, knownRecord, type Limits, type Rule } from "./facts";
 import { GroupSummary } from "./group-summary";
 import { computeRates, type GroupHistory, oldestSlotSince, partitionKey } from "./history";
 import { JudgedGroup, JudgedPartition } from "./judged";
@@ -11,7 +11,6 @@ import { OwnerTrends } from "./owner-trends";
 import { buildPartitionHistory } from "./partition-history";
 import type { Incident } from "./past/memory";
 import { CATCHING_UP, GROWING, INCOMPLETE, OWNER_CATCHING_UP, SILENT } from "./rules/moving-rules";
-import { CRASH_LOOP } from "./rules/restart-rules";
 import { AT_END, catchingUpInTurns, groupVerdict, LEFT, ruleFor } from "./rules/rules";
 import { isBusyElsewhere, STUCK } from "./rules/standing-rules";
 import { commitsOneShort } from "./short-commits";
@@ -52,6 +51,8 @@ export function buildGroupFacts(
     leftTopics,
     owners: classifyOwners(sample, members),
     membership: history?.timeline.membership,
+    wasBusy: sample.phase === "rebalancing" && history?.busyUntil.some((until) => until > takenAt),
+    smallestBatch: history?.smallestBatch,
     isOneShort: history && commitsOneShort(sample, history),
   };
 }
@@ -117,7 +118,7 @@ export function* judgeGroup(
   const stalled = chooseStalled(partitions, partitions[summary.worst], earlier);
   const worst = stalled ?? partitions[summary.worst];
   const byOffsets =
-    (worst?.decided === CRASH_LOOP ? undefined : (groupVerdict(group) ?? inTurns)) ?? worst?.verdict ?? NOTHING;
+    (worst?.decided?.explainsPhase ? undefined : (groupVerdict(group) ?? inTurns)) ?? worst?.verdict ?? NOTHING;
   const verdict = withFailure(byOffsets, group.sample);
   const lag = { ...(total === undefined ? {} : { total }), complete: summary.complete && partitions.length > 0 };
   return {
@@ -207,7 +208,8 @@ function judgePartition(
     sample.lag === undefined || sample.problem
       ? undefined
       : buildPartitionHistory(history, row, sample, group, retentions.get(sample.topic));
-  const facts = { group, sample, seen, elsewhere: seen?.standstill && progress.elsewhere(row, sample) };
+  const oldestAt = seen ? undefined : knownRecord(history, row, sample)?.timestamp;
+  const facts = { group, sample, seen, oldestAt, elsewhere: seen?.standstill && progress.elsewhere(row, sample) };
   const rule = ruleFor(facts);
   const decline = mayBeMisled(rule, facts, isInTurns) ? trends.decline(sample) : undefined;
   if (decline) return new JudgedPartition({ ...facts, decline }, OWNER_CATCHING_UP, rates, history, row);

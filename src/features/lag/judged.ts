@@ -1,4 +1,5 @@
 // The groups and partitions of a snapshot.
+
 import type { GroupSample, PartitionSample } from "../../core/contract/lag";
 import { type Facts, type GroupFacts, isMemberless, type Rule } from "./facts";
 import { at, type GroupHistory } from "./history";
@@ -6,6 +7,7 @@ import { buildPartitionHistory } from "./partition-history";
 import { buildStory } from "./past/events";
 import type { GroupStory, TrendPoint } from "./past/story";
 import { PartitionVerdict, ruleFor } from "./rules/rules";
+import { UNREAD } from "./rules/standing-rules";
 import {
   type GroupLag,
   type PartitionLag,
@@ -110,6 +112,7 @@ function failsCheck({ facts, decided }: JudgedPartition, history: GroupHistory, 
   const { group, sample, seen } = facts;
   const { sampledSince } = history;
   if (decided.state === "STALLED" || group.owners === "none") return true;
+  if (decided === UNREAD) return group.takenAt - sampledSince >= group.limits.settle;
   if (!seen || Math.min(seen.watchedSince, seen.waitingSince) >= sampledSince) return true;
   const sampled = buildPartitionHistory(history, row, sample, group, undefined, sampledSince);
   return isProblem(ruleFor({ ...facts, seen: { ...sampled, wasGrowing: false } }).state);

@@ -11,6 +11,7 @@ import { observe, observeMembers } from "./observe";
 import { maxPointsFor } from "./past/curve";
 import { fillHistory } from "./past/fill";
 import type { GroupMemory, WaitMemory } from "./past/memory";
+import { PastStalls } from "./past/past-stalls";
 import type { PastResponse } from "./past/reader";
 import type { Timeline } from "./past/timeline";
 import { listWaits, recallWaits } from "./past/waits";
@@ -62,6 +63,14 @@ export class LagJudge {
   /** The details to read before the last sample is judged. */
   listDetails(sample: LagSample, visible: ReadonlySet<string>, signal: AbortSignal): Promise<DetailRequests> {
     return inSlices(detailsToRead(sample, this.histories, visible, this.limits), signal);
+  }
+
+  /** The stalls that `fill` has found. They are in no story until they are settled. */
+  listPastStalls(): PastStalls {
+    return new PastStalls(
+      Array.from(this.histories.values(), ({ timeline }) => timeline),
+      this.limits,
+    );
   }
 
   /** Whether members may have come and gone between two samples: some have just changed, or work waits for them. */

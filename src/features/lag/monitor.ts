@@ -126,6 +126,7 @@ export class LagMonitor extends Monitor<LagSnapshot> {
     this.isRefresh = false;
     const request = {
       describe,
+      includesUnread: true,
       ...(isBackground && { isBackground }),
       ...(this.topics.size ? { topics: [...this.topics.keys()] } : {}),
     };
@@ -156,6 +157,7 @@ export class LagMonitor extends Monitor<LagSnapshot> {
     // A verdict that is due now cannot wait for the next read: the API and watches read only every 30 s or less.
     const groups = [...wants.membersNow].filter((id) => !describe.has(id));
     const missing = await Promise.all([
+      this.checkPastStalls(judge, signal),
       groups.length > 0 &&
         this.lookCloser(text("Members"), signal, async (source, inner) => {
           const described = await source.sample({ groups, describe: "all" }, inner);
@@ -203,6 +205,17 @@ export class LagMonitor extends Monitor<LagSnapshot> {
         this.source.queries,
       ),
     });
+  }
+
+  /** A failure leaves no gap, since the present is complete without the past. */
+  private async checkPastStalls(judge: LagJudge, signal: AbortSignal): Promise<undefined> {
+    const stalls = judge.listPastStalls();
+    const { positions } = stalls;
+    if (!positions.length) return;
+    await this.lookCloser(text("Record timestamps"), signal, async (source, inner) => {
+      stalls.learn(await source.recordTimes(positions, inner));
+    });
+    stalls.settle();
   }
 
   /** Only for views. A failure leaves no gap, since no verdict depends on it. */

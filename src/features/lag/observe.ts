@@ -199,11 +199,16 @@ function commit(
     if (takenAt > history.sampledSince) {
       const { topic, partition } = sample;
       const offsets = { before: `${before}`, offset: `${now}` };
-      history.timeline.addReset({ kind: "reset", from: history.takenAt, to: takenAt, topic, partition, ...offsets });
+      history.timeline.addLeap({ kind: "reset", from: history.takenAt, to: takenAt, topic, partition, ...offsets });
     }
     history.committedSince[row] = Number.NaN;
     history.committedBefore[row] = Number.NaN;
     return;
+  }
+  if (before !== undefined && before < (known.logStart ?? 0n)) {
+    const { topic, partition } = sample;
+    const offsets = { before: `${before}`, offset: `${now}` };
+    history.timeline.addLeap({ kind: "loss", from: history.takenAt, to: takenAt, topic, partition, ...offsets });
   }
   // The waiting time is known only if its beginning was observed.
   const seen = !Number.isNaN(since) || !Number.isNaN(at(history.zeroAt, row));
@@ -285,6 +290,10 @@ function computeDrift(
 
 function wait(history: GroupHistory, row: number, sample: PartitionSample, { takenAt }: Moment): void {
   const { lag, end = 0n, lastStable } = sample;
+  if (isUnblocked(history, row, sample)) {
+    history.waitingSince[row] = Number.NaN;
+    history.standingSince[row] = Number.NaN;
+  }
   if (lag === 0n) {
     history.zeroAt[row] = takenAt;
     history.waitingSince[row] = Number.NaN;
@@ -297,6 +306,13 @@ function wait(history: GroupHistory, row: number, sample: PartitionSample, { tak
   if (lastStable !== undefined && lastStable < end) {
     if (history.open.get(row)?.offset !== lastStable) history.open.set(row, { offset: lastStable, since: takenAt });
   } else if (history.open.size) history.open.delete(row);
+}
+
+/** Whether the transaction at which the group stood has just ended. Only now can it read those records. */
+function isUnblocked(history: GroupHistory, row: number, sample: PartitionSample): boolean {
+  const open = history.open.get(row);
+  if (!open || open.offset === sample.lastStable) return false;
+  return (knownRecord(history, row, sample)?.found ?? sample.committed) === open.offset;
 }
 
 function moveStart(history: GroupHistory, row: number, known: PartitionSample, sample: PartitionSample): void {

@@ -7,10 +7,20 @@ import {
   type PartitionHistory,
   type Standstill,
 } from "./facts";
-import { at, endTime, findArrival, type GroupHistory, type KnownRecord, knownAt, trendSince } from "./history";
+import {
+  at,
+  endTime,
+  findArrival,
+  type GroupHistory,
+  hasGrownBetween,
+  type KnownRecord,
+  knownAt,
+  trendSince,
+} from "./history";
 import { LAG_KINDS } from "./kinds";
 import { predictLoss } from "./predict-loss";
 import { applyProgress } from "./query-progress";
+import { measureSlipping } from "./slipping";
 import type { TimeLag } from "./snapshot";
 
 /** Collects the history of a partition with waiting records. @param notBefore nothing earlier counts */
@@ -44,17 +54,26 @@ export function buildPartitionHistory(
     predictLoss({ sample, takenAt, limits, retention, writtenAt, start, in: course?.in, out: course?.out });
   const lagSince = knownAt(history.waitingSince, row) ?? takenAt;
   const arrival = lagSince < takenAt ? findLateArrival(history, row, sample, record, group) : undefined;
-  const waitingSince = Math.max(lagSince, arrival?.since ?? 0, notBefore);
-  const waitingAfter = waitingSince > lagSince ? arrival?.after : knownAt(history.waitingAfter, row);
+  // A marker from the future was written by a broker whose clock is ahead.
+  const { hiddenUntil = 0 } = record ?? {};
+  const revealedAt = hiddenUntil > takenAt + limits.evidence ? 0 : Math.min(hiddenUntil, takenAt);
+  // New consumers get the full time for their first commit. In a replay, that would erase the stall that they have ended.
+  const isSampled = takenAt >= history.sampledSince;
+  const replacedAt = isSampled && lagSince < takenAt ? group.membership?.findReplacement(lagSince) : undefined;
+  const readableAt = Math.max(revealedAt, replacedAt ?? 0);
+  const waitingSince = Math.max(lagSince, arrival?.since ?? 0, readableAt, notBefore);
+  const sampledAfter = waitingSince > lagSince ? arrival?.after : knownAt(history.waitingAfter, row);
+  const waitingAfter = waitingSince === readableAt ? readableAt : sampledAfter;
+  const commitsRarely = !group.sample.query && at(history.gap, row) > limits.evidence / 2;
   const seen: PartitionHistory = {
     watchedSince: Math.max(knownAt(history.watchedSince, row) ?? takenAt, notBefore),
     waitingSince,
-    standingSince: Math.max(knownAt(history.standingSince, row) ?? takenAt, arrival?.since ?? 0),
+    standingSince: Math.max(knownAt(history.standingSince, row) ?? takenAt, arrival?.since ?? 0, revealedAt),
     progressAt: knownAt(history.progressAt, row),
     keptUpAt: knownAt(history.keptUpAt, row),
     standstill:
       waitingSince < takenAt
-        ? { ...describeStandstill(history, row, group, record, passedAt), waitingAfter }
+        ? { ...describeStandstill(history, row, group, record, passedAt, readableAt), waitingAfter }
         : undefined,
     usesPast: takenAt - (course?.span ?? 0) < history.sampledSince,
     wasGrowing: (history.concluded.growingAt.get(row) ?? 0) > Math.max(since, at(history.watchedSince, row)),
@@ -70,6 +89,9 @@ export function buildPartitionHistory(
     hold: history.holds.get(row),
     record,
     course,
+    slipping: commitsRarely
+      ? measureSlipping(history, row, Math.max(notBefore, history.startedAt, rewind?.at ?? 0), limits)
+      : undefined,
     timeLag,
     passedAt,
     loss,
@@ -116,18 +138,26 @@ function findLateArrival(
   return !mayBeNoWork || isOneShort || arrival.since < history.sampledSince ? arrival : { since: history.sampledSince };
 }
 
-/** @param passedAt when the next offset was the end of the log, if that was observed */
+/**
+ * @param passedAt when the next offset was the end of the log, if that was observed
+ * @param readableAt before this time, the present consumers could not read the next record
+ */
 function describeStandstill(
   history: GroupHistory,
   row: number,
   group: GroupFacts,
   record: KnownRecord | undefined,
   passedAt: number | undefined,
+  readableAt: number,
 ): Standstill {
+  const { takenAt, limits, sample } = group;
+  const since = Math.max(at(history.waitingSince, row), readableAt);
   return {
-    assignedAt: findAssignment(history, row, group),
+    assignedAt: Math.max(findAssignment(history, row, group) ?? 0, readableAt),
     arrivedAt: record?.timestamp === undefined ? undefined : Math.max(record.timestamp, passedAt ?? 0),
-    wasStuck: (history.concluded.stuckAt.get(row) ?? 0) >= at(history.waitingSince, row),
+    wasStuck: (history.concluded.stuckAt.get(row) ?? 0) >= since,
+    wasFed:
+      sample.phase === "rebalancing" && hasGrownBetween(history, row, since + limits.session, takenAt - limits.session),
   };
 }
 

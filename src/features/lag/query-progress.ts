@@ -1,4 +1,5 @@
 // Derives the rhythm of a streaming query from the times of its kept batches, and from that how long it has been silent.
+import type { GroupPast } from "../../core/contract/lag-past";
 import type { QueryProgress } from "../../core/contract/lag-queries";
 import { type GroupFacts, LIMITS, type PartitionHistory, quietFor } from "./facts";
 
@@ -59,4 +60,14 @@ export function applyProgress(seen: PartitionHistory, { sample, takenAt, limits 
   const isExact = open !== undefined || seen.record?.timestamp !== undefined;
   const standstill = isExact ? { wasStuck: false, waitingAfter: waitingSince } : seen.standstill;
   return { ...seen, gap, waitingSince, standstill, progressAt: lastCommit?.at };
+}
+
+/** The fewest offsets that one batch has passed in all partitions together; undefined if no batch is known. */
+export function findSmallestBatch({ partitions }: GroupPast): bigint | undefined {
+  const sizes = new Map<number, bigint>();
+  for (const { times, offsets } of partitions.flatMap(({ commits }) => commits ?? [])) {
+    for (const [before, time] of times.subarray(1).entries())
+      sizes.set(time, (sizes.get(time) ?? 0n) + (offsets[before + 1] as bigint) - (offsets[before] as bigint));
+  }
+  return [...sizes.values()].sort((one, other) => Number(one - other))[0];
 }

@@ -21,6 +21,7 @@ const EVENT_RULES: Readonly<Record<LagEvent["kind"], string>> = {
   stall: "lag-stalled",
   restarts: "lag-stalled",
   reset: "lag-rewound",
+  loss: "lag-data-loss",
 };
 
 /** A page is drawn again after each read of any of its monitors, while the stories change only with this one. */

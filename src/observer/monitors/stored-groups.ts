@@ -50,7 +50,7 @@ const isWait = (value: unknown, isTime: Check): boolean =>
 
 const isIncident = (value: unknown, isTime: Check): boolean =>
   isRecord(value) &&
-  (value.kind === "stall" || value.kind === "reset") &&
+  (value.kind === "stall" || value.kind === "reset" || value.kind === "loss") &&
   [value.from, value.to].every(isTime) &&
   typeof value.topic === "string" &&
   Number.isInteger(value.partition) &&

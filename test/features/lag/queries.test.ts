@@ -57,6 +57,16 @@ describe("the verdict on a streaming query", () => {
     assert.deepEqual(await follow(play(repeat(40, 60, 40), 900), 300), ["OK"]);
   });
 
+  it("names minOffsetsPerTrigger only while fewer records wait than any batch had", async () => {
+    const query = { location: "/a", intervalMs: 2_000, lastCommit: { batch: 100, at: toTime(200) } };
+    const offsets = (s: number) =>
+      s <= 200 ? ([300 * (s - (s % 2)), 300 * s] as const) : ([60_000, 59_800 + s] as const);
+    const world = new World({ partitions: [offsets], more: { phase: "unknown", members: undefined, query } }, 280);
+    assert.match(inEnglish((await world.look()).verdict.caveat ?? assert.fail()), /minOffsetsPerTrigger/);
+    const { state, caveat } = (await world.look(600)).verdict;
+    assert.deepEqual([state, caveat], ["STALLED", undefined]);
+  });
+
   for (const isProduction of [false, true]) {
     const how = isProduction ? "without the past" : "with the past";
 

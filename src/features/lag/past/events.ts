@@ -24,6 +24,8 @@ const MIN_SERIES = 3;
 /** A lag has recovered when only this share of its peak is left, or no more than before the trouble. */
 const RECOVERED_SHARE = 0.1;
 
+const DESCRIBE = { stall: describeStall, reset: describeReset, loss: describeLoss };
+
 /** The parts are built on access, since a row needs only the points, and the Overview only the events. */
 export function buildStory(timeline: Timeline, group: GroupFacts, isLooping: boolean, since: number): GroupStory {
   const built: { -readonly [K in keyof GroupStory]?: GroupStory[K] } = {};
@@ -53,9 +55,7 @@ function listEvents(timeline: Timeline, group: GroupFacts, isLooping: boolean): 
   );
   const ofOffsets = timeline.incidents
     .filter(({ from }) => from <= group.takenAt)
-    .map((incident) =>
-      incident.kind === "stall" ? describeStall(incident, timeline, group) : describeReset(incident),
-    );
+    .map((incident) => DESCRIBE[incident.kind](incident, timeline, group));
   return [...ofMembers, ...ofOffsets].sort((one, other) => other.from - one.from);
 }
 
@@ -186,4 +186,23 @@ function describeReset(reset: Incident): LagEvent {
       : text("The offset of {0} moved from {1} to {2} while the group had no members.", ...figures);
   const whole = hasOthers ? joinSentences(sentence, text("Other partitions were reset too.")) : sentence;
   return { kind: "reset", from, to, text: whole, isTrouble: false, position: toPosition(reset) };
+}
+
+export function describeLoss({
+  from,
+  to,
+  topic,
+  partition,
+  offset = "0",
+  before = "0",
+  hasOthers,
+}: Incident): LagEvent {
+  const sentence = text(
+    "Records of {0} between the offsets {1} and {2} were probably deleted before the group read them.",
+    `${shown(topic)}/${partition}`,
+    count(BigInt(before)),
+    count(BigInt(offset)),
+  );
+  const whole = hasOthers ? joinSentences(sentence, text("The same happened in other partitions.")) : sentence;
+  return { kind: "loss", from, to, text: whole, isTrouble: true };
 }

@@ -1,13 +1,13 @@
 // Fills the history of a group from the server:
 // 1. The past is replayed into a new history, which takes over what only samples can show.
 // 2. The times of samples are replaced by the exact times of commits and joins.
-import type { PartitionSample } from "../../../core/contract/lag";
 import type { CommitLog } from "../../../core/contract/lag-past";
 import { isMemberless, type Limits, quietFor } from "../facts";
 import { at, type GroupHistory, knownAt } from "../history";
+import { findSmallestBatch } from "../query-progress";
 import { CommitCursor } from "./commit-cursor";
+import { noteLosses, noteResets } from "./leaps";
 import { type ReadGroup, replay } from "./replay";
-import type { Timeline } from "./timeline";
 import { listWaits, recallWaits } from "./waits";
 
 /** This many commits without members are a consumer's, however quickly they follow each other. */
@@ -28,17 +28,22 @@ export function* fillHistory(current: GroupHistory, read: ReadGroup, limits: Lim
     const last = past.members.changes.at(-1);
     if (last && (last.count === 0) === isMemberless(sample.phase)) history.phaseSince = last.at;
   }
-  for (const [row, { commits, nextWrittenAt }] of past.partitions.entries()) {
+  for (const [row, { commits, nextWrittenAt, retentionMs }] of past.partitions.entries()) {
     const present = history.known[row];
     if (!commits || !present) continue;
     noteResets(history.timeline, present, commits, !sample.isSimple, limits);
+    if (retentionMs !== undefined && !sample.isSimple) noteLosses(history.timeline, present, commits, retentionMs);
     if (commits.offsets.at(-1) !== present.committed) continue;
     learnCommits(history, row, commits, until, limits);
+    learnRewind(history, row, commits);
     if (nextWrittenAt !== undefined) learnWait(history, row, commits, nextWrittenAt, limits);
     yield;
   }
   if (history === replayed) recallWaits(history, sample.kind, listWaits(sampled, sample.kind, limits));
-  const startedAt = membership.findStart(limits.settle);
+  if (sample.query) history.smallestBatch = findSmallestBatch(past) ?? sampled.smallestBatch;
+  // The first members of a classic group are recorded only when their rebalance is over.
+  const isStarting = sample.phase === "rebalancing" && past.members?.changes.at(-1)?.count === 0;
+  const startedAt = isStarting ? until : membership.findStart(limits.settle);
   if (startedAt !== undefined) restartWaits(history, startedAt);
   return history;
 }
@@ -69,6 +74,15 @@ function learnCommits(history: GroupHistory, row: number, log: CommitLog, until:
   history.committedBefore[row] = Number.isNaN(at(history.committedSince, row)) ? Number.NaN : movedAt(last - 1);
 }
 
+/** Samples miss the exact offsets and time of a rewind, and all of it where the past lag is unknown. */
+function learnRewind(history: GroupHistory, row: number, { times, offsets }: CommitLog): void {
+  const present = offsets.at(-1) ?? 0n;
+  const index = offsets.findLastIndex((offset) => offset > present);
+  const [from, to, known] = [offsets[index], offsets[index + 1], history.rewinds.get(row)];
+  if (from === undefined || to === undefined || (known && !known.isPast)) return;
+  history.rewinds.set(row, { from, to, at: at(times, index + 1), isPast: true });
+}
+
 /** An old commit alone is no wait: that begins when a record is there too. */
 function learnWait(history: GroupHistory, row: number, log: CommitLog, writtenAt: number, limits: Limits): void {
   const committedAt = log.times.at(-1) ?? 0;
@@ -85,36 +99,5 @@ function restartWaits(history: GroupHistory, startedAt: number): void {
     if (!(at(history.waitingSince, row) < startedAt)) continue;
     history.waitingSince[row] = Math.min(startedAt, history.takenAt);
     history.waitingAfter[row] = at(history.waitingSince, row);
-  }
-}
-
-/** A move forward is a reset only if it is a single one without members: a series is a consumer that does not join. */
-function noteResets(
-  timeline: Timeline,
-  { topic, partition }: PartitionSample,
-  { times, offsets }: CommitLog,
-  hasHadMembers: boolean,
-  limits: Limits,
-): void {
-  const isUnjoined = (index: number) => timeline.membership.countAt(at(times, index)) === 0;
-  const wasEmpty = hasHadMembers && timeline.membership.changes.some(({ count }) => count === 0);
-  for (let index = 1; index < times.length; index++) {
-    const before = offsets[index - 1] as bigint;
-    const offset = offsets[index] as bigint;
-    const time = at(times, index);
-    if (offset > before) {
-      if (!wasEmpty || !isUnjoined(index)) continue;
-      const isSeries = (other: number) => Math.abs(at(times, other) - time) < limits.stallTimeout && isUnjoined(other);
-      if (isSeries(index - 1) || isSeries(index + 1)) continue;
-    }
-    timeline.addReset({
-      kind: "reset",
-      from: time,
-      to: time,
-      topic,
-      partition,
-      before: `${before}`,
-      offset: `${offset}`,
-    });
   }
 }

@@ -106,6 +106,24 @@ export class Membership {
     return start;
   }
 
+  /**
+   * The first moment after `since` at which all members were new. A consumer that ends together with its broker never
+   * leaves, so its successor finds no empty group.
+   */
+  findReplacement(since: number): number | undefined {
+    const fresh = new Set<string>();
+    for (const { at, count, joined, added = [], removed = [] } of this.listAfter(since)) {
+      for (const id of removed) fresh.delete(id);
+      if (joined) for (const { id } of added) fresh.add(id);
+      if (count && fresh.size >= count) return at;
+    }
+    return undefined;
+  }
+
+  listAfter(time: number): readonly KnownChange[] {
+    return this.changes.slice(this.indexAt(time) + 1);
+  }
+
   listSpans(since: number, until: number): readonly MemberSpan[] {
     const spans: MemberSpan[] = [];
     for (const [index, { at, count }] of this.changes.entries()) {

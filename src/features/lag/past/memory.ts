@@ -38,17 +38,17 @@ export interface TimelineMemory {
   readonly incidents: readonly Incident[];
 }
 
-/** A stall that has ended, or a reset. Offsets are decimal digits, and absent for a queue. */
+/** A stall that has ended, a reset, or a commit that has passed deleted records. Offsets are decimal digits, and absent for a queue. */
 export interface Incident {
-  readonly kind: "stall" | "reset";
+  readonly kind: "stall" | "reset" | "loss";
   readonly from: number;
   readonly to: number;
   readonly topic: string;
   readonly partition: number;
   /** Where the group stood, or where it was set to. */
   readonly offset?: string;
-  /** The offset before a reset. */
+  /** The offset before a reset or a loss. */
   readonly before?: string;
-  /** True: other partitions were reset at the same time. */
+  /** True: the same happened in other partitions. */
   readonly hasOthers?: boolean;
 }

@@ -130,6 +130,8 @@ function noteEndingStalls(
     const { from = 0, to = time } = periods[row] ?? {};
     const beganWithCommit = from < stall.from && from > (seen.standstill?.waitingAfter ?? time);
     // A stall that reaches the last sample would count as ongoing.
-    history.timeline.addStall({ ...stall, from: beganWithCommit ? from : stall.from, to: Math.min(to, time - 1) });
+    const ended = { ...stall, from: beganWithCommit ? from : stall.from, to: Math.min(to, time - 1) };
+    if (sample.queue) history.timeline.addStall(ended);
+    else history.timeline.unchecked.push(ended);
   }
 }

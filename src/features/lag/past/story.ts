@@ -28,8 +28,11 @@ export interface MemberSpan {
 }
 
 export interface LagEvent {
-  /** "outage": no members · "stall": no progress · "restarts": members left and rejoined · "reset": an offset was set */
-  readonly kind: "outage" | "stall" | "restarts" | "reset";
+  /**
+   * "outage": no members · "stall": no progress · "restarts": members left and rejoined · "reset": an offset was set ·
+   * "loss": the group went on after records that had been deleted
+   */
+  readonly kind: "outage" | "stall" | "restarts" | "reset" | "loss";
   readonly from: number;
   /** Absent while it lasts. Equal to `from` for a moment. */
   readonly to?: number;

@@ -4,14 +4,16 @@ import { Membership } from "./membership";
 import type { Incident, TimelineMemory } from "./memory";
 
 const MAX_INCIDENTS = 100;
-/** Resets of several partitions within this many milliseconds are one. */
-const SAME_RESET = 2_000;
+/** Resets or losses of several partitions within this many milliseconds are one. */
+const SAME_LEAP = 2_000;
 
 /** What is kept of a group as a whole for up to a day. `GroupHistory` has its partitions, for a shorter time. */
 export class Timeline {
   readonly curve = new LagCurve();
   readonly membership = new Membership();
   incidents: readonly Incident[] = [];
+  /** Stalls that a replay has found in offsets, which may have held no work. See `PastStalls`. */
+  unchecked: Incident[] = [];
 
   /** Marks the time from a sample to the next one as unknown. */
   interrupt(after: number): void {
@@ -37,14 +39,14 @@ export class Timeline {
     this.incidents = this.incidents.filter((incident) => incident.kind !== "stall" || !isAtShortCommit(incident));
   }
 
-  /** A sample dates a reset only roughly, so the same reset from the server's records replaces it. */
-  addReset(reset: Incident): void {
+  /** Adds a reset or a loss. A sample dates it only roughly, so the same one from the server's records replaces it. */
+  addLeap(leap: Incident): void {
     const same = this.incidents.find(
-      ({ kind, from, to }) => kind === "reset" && from - SAME_RESET <= reset.to && reset.from <= to + SAME_RESET,
+      ({ kind, from, to }) => kind === leap.kind && from - SAME_LEAP <= leap.to && leap.from <= to + SAME_LEAP,
     );
-    if (!same) this.replace([], reset);
-    else if (same.topic === reset.topic && same.partition === reset.partition) {
-      if (same.from < same.to) this.replace([same], { ...same, ...reset });
+    if (!same) this.replace([], leap);
+    else if (same.topic === leap.topic && same.partition === leap.partition) {
+      if (same.from < same.to) this.replace([same], { ...same, ...leap });
     } else this.replace([same], { ...same, hasOthers: true });
   }
 

@@ -164,7 +164,7 @@ export const GROWING: Rule = {
       : text("The group is committing, but its lag has grown by more than is produced between two commits."),
   inputs: course,
   text: (facts) => {
-    const { in: written = 0, out = 0 } = facts.seen?.course ?? {};
+    const { in: written = 0, out = 0 } = facts.seen?.slipping ?? facts.seen?.course ?? {};
     return text(
       "Falling behind, with {0}/s produced and {1}/s consumed; {2}.",
       pace(written),
@@ -172,6 +172,19 @@ export const GROWING: Rule = {
       formatBacklog(facts),
     );
   },
+};
+
+/** The other rules allow a consumer more the rarer it commits, and one whose batches keep growing commits ever more rarely. */
+export const SLIPPING: Rule = {
+  state: "FALLING_BEHIND",
+  holds: (facts) => facts.seen?.slipping !== undefined && !isSilent(facts),
+  rule: () => text("The group commits rarely, and each of its last commits has left more records waiting."),
+  inputs: (facts) => ({
+    ...course(facts),
+    inPerSecond: rounded(facts.seen?.slipping?.in ?? 0),
+    outPerSecond: rounded(facts.seen?.slipping?.out ?? 0),
+  }),
+  text: GROWING.text,
 };
 
 export const CATCHING_UP: Rule = {

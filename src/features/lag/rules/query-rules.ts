@@ -68,6 +68,13 @@ const STALLED: Rule = {
       ? text("Batch {0} has been unfinished for {1}; {2}.", count(open.batch), formatWait(facts), formatBacklog(facts))
       : text("No batch has begun for {0}; {1}.", formatWait(facts), formatBacklog(facts));
   },
+  caveat({ group: { sample, smallestBatch = 0n } }) {
+    const waiting = sample.partitions.reduce((sum, { lag = 0n }) => sum + lag, 0n);
+    if (sample.query?.open || waiting >= smallestBatch) return undefined;
+    return text(
+      "Fewer records wait than any recent batch had. With minOffsetsPerTrigger, a healthy query waits for more, by default for up to 15 minutes.",
+    );
+  },
 };
 
 export const QUERY_RULES: readonly Rule[] = [ON_SCHEDULE, MAY_REST, STALLED];

@@ -1,7 +1,7 @@
 // The rule for consumers that start again and again without getting further.
 import { clockTime, count, joinSentences, type Text, text } from "../../../core/text";
-import { type Facts, formatBacklog, type GroupFacts, iso, isShare, isTail, offset, type Rule } from "../facts";
-import { isBehindTransaction, isOneShort, suspectShortCommit } from "./standing-rules";
+import { type Facts, formatBacklog, type GroupFacts, iso, offset, type Rule } from "../facts";
+import { hasWork, suspectShortCommit } from "./standing-rules";
 
 /** The number of joins since a time, if they are more than a deployment explains, and still go on. */
 export function countLoop({ membership, takenAt, limits }: GroupFacts, since: number): number | undefined {
@@ -31,15 +31,13 @@ const countRejoins = (facts: Facts): number | undefined => countLoop(facts.group
 /** It holds in every phase of the group, so that the verdict does not change with each crash. */
 export const CRASH_LOOP: Rule = {
   state: "STALLED",
+  explainsPhase: true,
   holds: (facts) => {
-    const { group, sample, seen } = facts;
-    const { lag, committed = -1n, logStart = 0n, topic } = sample;
-    if (!lag || committed < logStart || isShare(group)) return false;
+    const { group, seen } = facts;
+    if (!hasWork(facts)) return false;
     // An earlier stall counts as a long gap between commits, and must not hide the next loop.
     const usualWait = Math.min(2 * (seen?.gap ?? 0), group.limits.restart);
     if (group.takenAt - standingSince(facts) < Math.max(group.limits.earliest, usualWait)) return false;
-    if (group.membership?.topics?.includes(topic) === false) return false;
-    if (isTail(seen?.record) || isBehindTransaction(facts) || isOneShort(facts)) return false;
     return countRejoins(facts) !== undefined;
   },
   rule: () =>

@@ -1,6 +1,8 @@
+import { shown } from "../../../core/bytes";
 import type { LagKind } from "../../../core/contract/lag";
-import { count, duration, joinSentences, type Text, text } from "../../../core/text";
+import { clockTime, count, duration, joinSentences, plural, type Text, text } from "../../../core/text";
 import {
+  countUncommitted,
   type Facts,
   type GroupFacts,
   type Inputs,
@@ -34,7 +36,7 @@ const PROBLEM: Rule = {
 const REBALANCING: Rule = {
   state: "REBALANCING",
   holds: ({ group }) => group.sample.phase === "rebalancing",
-  rule: () => text("No other rule is evaluated while a group is rebalancing."),
+  rule: () => text("While a group is rebalancing, only a stall is reported."),
   inputs: ({ group }) => ({ rebalancingSince: iso(group.phaseSince) }),
   text: ({ group }) => formatRebalance(group),
 };
@@ -67,7 +69,10 @@ const NO_COMMIT: Rule = {
   state: "NO_COMMIT",
   holds: ({ sample: { committed, lag } }) => committed === undefined && lag === undefined,
   rule: () => NO_COMMIT_RULE,
-  text: () => NOTHING_COMMITTED,
+  text: (facts) =>
+    facts.sample.member === undefined && countUncommitted(facts.sample)
+      ? joinSentences(NOTHING_COMMITTED, standing.formatUncommitted(facts))
+      : NOTHING_COMMITTED,
 };
 
 const DATA_LOSS: Rule = {
@@ -122,8 +127,10 @@ export const AT_END: Rule = {
 export const RULES: readonly Rule[] = [
   PROBLEM,
   CRASH_LOOP,
+  standing.STALLED_REBALANCE,
   REBALANCING,
   EMPTY_LOG,
+  standing.UNREAD,
   NO_COMMIT,
   // Before "data loss": nobody misses the records that such a group has not read.
   standing.SINGLE_USE,
@@ -142,6 +149,7 @@ export const RULES: readonly Rule[] = [
   standing.ONE_SHORT,
   standing.STUCK,
   standing.STALLED,
+  moving.SLIPPING,
   moving.REACHED_END,
   moving.SILENT,
   moving.KEPT_UP,
@@ -155,12 +163,12 @@ interface KindRules {
   readonly rules: readonly Rule[];
   /** The inputs that all of them share. */
   inputs(facts: Facts): Inputs;
-  /** Says so if the sample cannot show a consumer that hangs beside working ones. */
+  /** What the sample cannot show, such as a consumer that hangs beside working ones. */
   caveat?(facts: Facts): Text | undefined;
 }
 
 const KIND_RULES: Readonly<Record<LagKind, KindRules>> = {
-  group: { rules: RULES, inputs: partitionInputs },
+  group: { rules: RULES, inputs: partitionInputs, caveat: noteSkipped },
   queue: { rules: [PROBLEM, ...QUEUE_RULES], inputs: partitionInputs, caveat: queueCaveat },
   stream: {
     rules: [TRIMMED, PROBLEM, ...STREAM_RULES],
@@ -174,6 +182,27 @@ const KIND_RULES: Readonly<Record<LagKind, KindRules>> = {
   },
   jobs: { rules: [PROBLEM, ...JOB_RULES], inputs: jobInputs, caveat: jobCaveat },
 };
+
+function noteSkipped({ group }: Facts): Text | undefined {
+  const { id, skippedPartitions } = group.sample;
+  if (!skippedPartitions) return undefined;
+  return plural(
+    skippedPartitions,
+    "{1} has no commit in 1 other partition with records. If its consumers should read it, assign it too.",
+    "{1} has no commit in {0} other partitions with records. If its consumers should read them, assign them too.",
+    shown(id),
+  );
+}
+
+/** A rewind that only the past shows is no verdict, but explains the lag until the group is back where it was. */
+function addRewind(sentence: Text, { seen }: Facts): Text {
+  if (!seen?.rewind?.isPast) return sentence;
+  const { from, to, at } = seen.rewind;
+  return joinSentences(
+    sentence,
+    text("It was rewound from offset {0} to {1} ({2}).", count(from), count(to), clockTime(at)),
+  );
+}
 
 export function ruleFor(facts: Facts): Rule {
   for (const rule of KIND_RULES[facts.group.sample.kind].rules) if (rule.holds(facts)) return rule;
@@ -223,7 +252,7 @@ export class PartitionVerdict implements Verdict {
   }
 
   get summary(): Text {
-    return this.decided.text(this.facts);
+    return addRewind(this.decided.text(this.facts), this.facts);
   }
 
   get eta(): number | undefined {
@@ -350,7 +379,7 @@ export function groupVerdict(group: GroupFacts): Verdict | undefined {
       { rejoins },
     );
   if (sample.phase === "rebalancing") {
-    const rule = text("No other rule is evaluated while a group is rebalancing.");
+    const rule = text("While a group is rebalancing, only a stall is reported.");
     return verdict("REBALANCING", rule, formatRebalance(group), { rebalancingSince: iso(phaseSince) });
   }
   if (sample.partitions.some(({ topic }) => !leftTopics.has(topic))) return undefined;

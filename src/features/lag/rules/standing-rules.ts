@@ -1,6 +1,7 @@
 import { isSingleUseGroup } from "../../../core/frameworks/consumer-groups";
-import { clockTime, count, duration, joinSentences, type Text, text } from "../../../core/text";
+import { clockTime, count, duration, joinSentences, plural, type Text, text } from "../../../core/text";
 import {
+  countUncommitted,
   type Facts,
   formatBacklog,
   formatWait,
@@ -63,6 +64,15 @@ export const TXN_TAIL: Rule = {
 };
 
 export const isOneShort = ({ group, sample }: Facts): boolean => group.isOneShort === true && sample.lag === 1n;
+
+/** Whether records wait that the members could read. It is for the rules that hold in any phase, which come before the others. */
+export function hasWork(facts: Facts): boolean {
+  const { group, sample, seen } = facts;
+  const { lag, committed = -1n, logStart = 0n, topic } = sample;
+  if (!lag || committed < logStart || isShare(group) || group.membership?.topics?.includes(topic) === false)
+    return false;
+  return !isTail(seen?.record) && !isBehindTransaction(facts) && !isOneShort(facts);
+}
 
 /** A single commit just before the last record looks the same whether that record has failed or was handled. */
 export const suspectShortCommit = ({ sample, seen }: Facts): Text | undefined =>
@@ -192,6 +202,28 @@ export const UNOWNED: Rule = {
   text: (facts) => text("Not assigned to any member; {0}.", formatBacklog(facts)),
 };
 
+export const formatUncommitted = ({ sample }: Facts): Text =>
+  plural(Number(countUncommitted(sample)), "It has 1 record.", "It has {0} records.");
+
+/** The rule for a partition that the consumers have never noticed. */
+export const UNREAD: Rule = {
+  state: "STOPPED",
+  holds: ({ group, sample, oldestAt }) => {
+    const { takenAt, limits, phaseSince } = group;
+    if (oldestAt === undefined || group.owners !== "known" || sample.member !== undefined || isShare(group))
+      return false;
+    const isSettled = group.sample.phase === "stable" && takenAt - phaseSince >= limits.settle;
+    return isSettled && countUncommitted(sample) > 0n && takenAt - oldestAt >= limits.discovery + limits.settle;
+  },
+  rule: ({ group }) =>
+    text(
+      "Records have been waiting for {0} or more, and the partition is not assigned to any member.",
+      duration(group.limits.discovery),
+    ),
+  inputs: ({ group, oldestAt }) => ({ waitingSince: iso(oldestAt), members: group.members.size }),
+  text: (facts) => joinSentences(text("Not assigned to any member, and never committed."), formatUncommitted(facts)),
+};
+
 const formatSettleTime = (group: Facts["group"]) => duration(group.limits.settle);
 
 const stuckTimeout = ({ group, seen }: Facts): number => stuckTimeoutFor(seen?.gap, group.limits);
@@ -252,4 +284,27 @@ export const STALLED: Rule = {
   inputs: (facts) => ({ ...waiting(facts), patienceMs: stallTimeout(facts), longestGapMs: facts.seen?.gap ?? null }),
   text: formatStall,
   caveat: suspectShortCommit,
+};
+
+/** How long the group is known to have been rebalancing. Only the newer protocols record the join that starts a rebalance. */
+export function measureRebalance({ group, seen }: Facts): number {
+  const { takenAt, phaseSince, sample, membership } = group;
+  const { at = 0, joined } = membership?.changes.at(-1) ?? {};
+  const isRecorded = sample.type === "consumer" && joined && at > (seen?.waitingSince ?? takenAt);
+  return takenAt - Math.min(phaseSince, isRecorded ? at : takenAt);
+}
+
+/** A rebalance waits for a member that hangs, so it must not hide that stall. */
+export const STALLED_REBALANCE: Rule = {
+  ...STALLED,
+  explainsPhase: true,
+  holds: (facts) => {
+    const { group, seen } = facts;
+    if (group.sample.phase !== "rebalancing" || group.wasBusy || !hasWork(facts) || !STALLED.holds(facts)) return false;
+    // After an outage of the brokers, a rebalance waits for one session of the dead members, and the wait is old.
+    if (measureRebalance(facts) > group.limits.session + group.limits.earliest) return true;
+    // Without the subscriptions, this may be a topic that the group has left.
+    return seen?.standstill?.wasFed === true && group.membership?.topics !== undefined;
+  },
+  text: (facts) => joinSentences(formatStall(facts), text("The group is rebalancing.")),
 };

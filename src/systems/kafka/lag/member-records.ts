@@ -1,12 +1,11 @@
 // The records of `__consumer_offsets` that tell who is in a group.
+import type { PastMember } from "../../../core/contract/lag-past";
 import type { Decoded } from "../../../core/values/decoded";
 import { GROUPS_TOPIC } from "../client/metadata";
 import type { LogRecord } from "../client/records/record-cursor";
 import { decodeInternal } from "../records/internal-topics";
 
-export interface LoggedMember {
-  readonly id: string;
-  readonly client: string;
+export interface LoggedMember extends PastMember {
   /** The topics that it subscribed to by name. */
   readonly topics: readonly string[];
   /** True: it may read other topics too, through a pattern or a topology. */

@@ -51,6 +51,16 @@ export class Partitions {
     for (const partition of partitions) if (!topic.has(partition)) topic.set(partition, {});
   }
 
+  /** Adds the other partitions of the topics that have been added. */
+  complete(topics: readonly Topic[]): void {
+    for (const { name, partitions } of topics)
+      if (this.topics.has(name))
+        this.add(
+          name,
+          partitions.map(({ index }) => index),
+        );
+  }
+
   /** Those of the given partitions that the topic has; all of them if that is unknown. */
   existing(name: string, partitions: readonly number[]): readonly number[] {
     const count = this.counts.get(name);

@@ -8,6 +8,7 @@ import { fetchMetadata } from "../client/metadata";
 import { readBatches, readRecords } from "../client/records/batch";
 import type { LogRecord } from "../client/records/record-cursor";
 import { findFirstRecord } from "../records/first-record";
+import { findTransactionEnd } from "./transaction-end";
 
 /**
  * Bytes to read per partition: few at first, since there may be many positions, and more if the first batch is larger.
@@ -78,8 +79,15 @@ async function passAborted(cluster: Cluster, search: Search): Promise<void> {
   const { position } = search;
   const first = await findFirstRecord(cluster, position, search.at).catch(orFailure(cluster.signal));
   if (isFailure(first)) return;
-  const { entry } = first;
-  search.found = entry ? toRecordTime(position, entry.record, entry.outcome === "unstable") : { ...position };
+  const { entry, firstAborted } = first;
+  // An open transaction also hides the records of other producers behind it, even if it is then aborted.
+  const hiding = entry?.outcome === "committed" ? entry : entry && firstAborted;
+  const hiddenUntil = hiding && (await findTransactionEnd(cluster, position, hiding).catch(orFailure(cluster.signal)));
+  search.found = {
+    ...(entry ? toRecordTime(position, entry.record, entry.outcome === "unstable") : position),
+    ...(firstAborted && { followsAborted: true }),
+    ...(typeof hiddenUntil === "number" && { hiddenUntil }),
+  };
 }
 
 const toRecordTime = (position: Position, { offset, timestamp }: LogRecord, mayBeAborted: boolean): RecordTime => ({

@@ -18,6 +18,7 @@ import { groupProblem, missingParts, Partitions } from "./partitions";
 import { KafkaPastReader } from "./past/past-reader";
 import { QuerySampler } from "./queries";
 import { fetchRecordTimes } from "./record-times";
+import { addUnread } from "./unread-partitions";
 
 export function kafkaLag(connection: Connection, run: RunCall): LagSource {
   const sampler = new Sampler();
@@ -163,10 +164,12 @@ class Sampler {
     if (!request.groups) this.names = names;
     const topics = await this.topics(names, ahead, cluster);
     addTasks(readings, partitions, topics);
+    if (request.includesUnread) partitions.complete(topics);
     await partitions.fill(cluster, topics, timeoutUnlessSilent);
     const samples: GroupSample[] = [];
     for (const reading of readings) {
-      samples.push(groupSample(reading, partitions));
+      const sample = groupSample(reading, partitions);
+      samples.push(request.includesUnread ? addUnread(sample, partitions) : sample);
       if (slice.isOver) await slice.next(signal);
     }
     const groups = await this.mirrored.mark(cluster, samples);

@@ -1,6 +1,13 @@
 // A server that remembers a script, second by second. Hours of a past cannot be had from a real one.
 import assert from "node:assert/strict";
-import type { GroupSample, LagSource, PastRequest, RecordQuery } from "../../../../src/core/contract/lag";
+import type {
+  GroupSample,
+  LagSource,
+  PartitionSample,
+  PastRequest,
+  RecordQuery,
+  RecordTime,
+} from "../../../../src/core/contract/lag";
 import type { GroupPast, MemberChange } from "../../../../src/core/contract/lag-past";
 import { text } from "../../../../src/core/text";
 import { LagMonitor } from "../../../../src/features/lag/monitor";
@@ -19,6 +26,11 @@ export interface Script {
   readonly more?: Partial<GroupSample>;
   readonly markers?: readonly number[];
   readonly openAt?: bigint;
+  /** Replaces parts of a partition's sample at a second. */
+  row?(second: number, index: number): Partial<PartitionSample>;
+  /** Replaces parts of the record at an offset. */
+  readonly records?: Readonly<Record<number, Partial<RecordTime>>>;
+  readonly retentionMs?: number;
   readonly hasOldTimestamps?: boolean;
   /** True: the server has only the last rebalance, and the last commit of each partition. */
   readonly isCompacted?: boolean;
@@ -88,6 +100,7 @@ export class World implements LagSource {
       ...partition(offsets(second), "orders", n),
       ...(openAt && { lastStable: openAt }),
       member: ids[0],
+      ...this.script.row?.(second, n),
     }));
     const members = ids.map((id, n) => member(id, ...(n ? [] : range(rows.length))));
     return {
@@ -102,7 +115,12 @@ export class World implements LagSource {
       const found = Number(position.offset) + Number(this.script.markers?.includes(Number(position.offset)) ?? 0);
       const at = this.writtenAt(position.partition, found);
       if (at === undefined) return position;
-      return { ...position, found: BigInt(found), timestamp: this.script.hasOldTimestamps ? Date.UTC(2020, 0) : at };
+      return {
+        ...position,
+        found: BigInt(found),
+        timestamp: this.script.hasOldTimestamps ? Date.UTC(2020, 0) : at,
+        ...this.script.records?.[found],
+      };
     });
   }
 
@@ -133,15 +151,17 @@ export class World implements LagSource {
       if (this.script.hasOldTimestamps) return { commits };
       return {
         commits,
+        retentionMs: this.script.retentionMs,
         ends: looked.map((s) => BigInt(offsets(s)[1])),
         nextWrittenAt: this.writtenAt(n, offsets(until)[0]),
       };
     });
     const changes = seconds.flatMap((s): MemberChange[] => {
       const [before, now] = [s ? this.membersAt(s - 1) : [], this.membersAt(s)];
-      const joined = now.filter((id) => !before.includes(id)).length;
+      const added = now.filter((id) => !before.includes(id)).map((id) => ({ id, client: id }));
+      const [joined, removed] = [added.length, before.filter((id) => !now.includes(id))];
       return joined || now.length !== before.length
-        ? [{ at: toTime(s), count: now.length, joined, client: "app" }]
+        ? [{ at: toTime(s), count: now.length, joined, client: "app", added, removed }]
         : [];
     });
     const kept = this.script.isCompacted

@@ -77,7 +77,8 @@ export class MemberTrack {
       if (at > until) break;
       const before = members;
       members = applyStep(before, step);
-      const joined = isKnown ? [...members].filter(([id]) => !before.has(id)) : [];
+      const added = [...members].filter(([id]) => !before.has(id));
+      const joined = isKnown ? added : [];
       const client = joined[0]?.[1]?.client;
       const doubt = !isKnown && members.size > 0 && { mayBeStart: true };
       isKnown = true;
@@ -89,6 +90,8 @@ export class MemberTrack {
           count: members.size,
           joined: joined.length,
           ...(client && { client }),
+          added: added.flatMap(([, member]) => member ?? []),
+          removed: [...before.keys()].filter((id) => !members.has(id)),
           ...doubt,
         });
     }

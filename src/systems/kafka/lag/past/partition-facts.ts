@@ -34,6 +34,8 @@ export class PartitionFacts {
   leader = -1;
   /** Absent if the topic's settings may not be read. */
   isCompacted?: boolean;
+  /** Absent if records are not deleted by age, or that is unknown. */
+  retentionMs?: number;
   /** Compaction has removed nothing that is stamped later. */
   intactFrom = Number.POSITIVE_INFINITY;
   /** The lookup of an earlier time might read tiered storage. */

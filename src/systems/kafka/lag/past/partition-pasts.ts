@@ -35,7 +35,12 @@ export class PartitionPasts {
       const ends = times.map((at) => findEnd(facts, stamps, at, until));
       for (const commits of facts.readers) {
         const nextWrittenAt = findWrittenAt(facts, stamps, commits.offsets.at(-1) ?? facts.end, until);
-        this.pasts.set(commits, { commits, ends, ...(nextWrittenAt !== undefined && { nextWrittenAt }) });
+        this.pasts.set(commits, {
+          commits,
+          ends,
+          retentionMs: facts.retentionMs,
+          ...(nextWrittenAt !== undefined && { nextWrittenAt }),
+        });
       }
       yield;
     }

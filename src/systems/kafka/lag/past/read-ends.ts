@@ -11,6 +11,7 @@ import { type Probe, probeBatches } from "./probe-batches";
 
 const KEYS = [
   "cleanup.policy",
+  "retention.ms",
   "min.compaction.lag.ms",
   "remote.storage.enable",
   "local.retention.ms",
@@ -70,6 +71,8 @@ async function describeTopics(cluster: Cluster, partitions: readonly PartitionFa
     const get = (key: (typeof KEYS)[number]) => configs.get(topic)?.entries.find(({ name }) => name === key)?.value;
     facts.leader = byName.get(topic)?.find(({ index }) => index === partition)?.leader ?? -1;
     facts.isCompacted = get("cleanup.policy")?.includes("compact");
+    const retentionMs = Number(get("retention.ms"));
+    if (retentionMs >= 0 && get("cleanup.policy")?.includes("delete")) facts.retentionMs = retentionMs;
     facts.intactFrom = until - Number(get("min.compaction.lag.ms") ?? 0);
     // A negative limit keeps the local copy for as long as the remote one.
     const localMs = Number(get("local.retention.bytes")) >= 0 ? 0 : Number(get("local.retention.ms"));

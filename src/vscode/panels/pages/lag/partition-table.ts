@@ -3,6 +3,7 @@ import { groupBy } from "../../../../core/collections/group-by";
 import type { GroupSample, MemberSample, PartitionSample } from "../../../../core/contract/lag";
 import { count, type LocaleContext, plural, type Text, text, verbatim } from "../../../../core/text";
 import { inSense } from "../../../../core/wording/in-sense";
+import { countUncommitted } from "../../../../features/lag/facts";
 import { type GroupLag, type PartitionLag, VERDICTS } from "../../../../features/lag/snapshot";
 import type { Section } from "../../../../webview/panel/protocol/sections";
 import type { Cell, Mark, Row } from "../../../../webview/panel/protocol/table";
@@ -83,7 +84,9 @@ const topicId = (topic: string): string => `topic ${topic}`;
 function topicRow(topic: string, partitions: readonly PartitionLag[], write: TableWriter): Row {
   const known = partitions.filter(({ sample }) => sample.lag !== undefined);
   const total = known.reduce((sum, { sample }) => sum + (sample.lag ?? 0n), 0n);
-  const complete = partitions.every(({ sample }) => sample.lag !== undefined || !sample.problem);
+  const complete = partitions.every(
+    ({ sample }) => sample.lag !== undefined || !(sample.problem || countUncommitted(sample)),
+  );
   const [worst] = [...partitions].sort((one, other) => verdictRank(one) - verdictRank(other));
   return {
     id: topicId(topic),
