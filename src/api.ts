@@ -483,6 +483,8 @@ export interface ApiGroupLag {
     readonly text: string;
     /** What the system cannot show, and so may be wrong in spite of `OK` or `CATCHING_UP`, or harmless in spite of `STALLED`. */
     readonly caveat?: string;
+    /** Why a Kafka group has this verdict, or what is wrong in spite of it. Absent without evidence. It fails no check. */
+    readonly cause?: { readonly id: string; readonly text: string; readonly fix: string };
     /** True: only the past shows this problem, so it fails no `--check`. A stall never has it. */
     readonly fromPast?: true;
   };

@@ -44,6 +44,8 @@ public class Schemas {
     WANTED.put("DESCRIBE_CONFIGS", null);
     WANTED.put("LIST_PARTITION_REASSIGNMENTS", null);
     WANTED.put("DESCRIBE_ACLS", null);
+    WANTED.put("LIST_TRANSACTIONS", 0);
+    WANTED.put("DESCRIBE_TRANSACTIONS", 0);
     // These change something: see src/systems/kafka/permits.ts. Later versions of those with a number name topics by their id.
     WANTED.put("PRODUCE", 12);
     WANTED.put("CREATE_TOPICS", null);

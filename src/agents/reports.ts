@@ -120,12 +120,13 @@ export const REPORTS: Readonly<Record<ToolName, (call: ToolCall) => Promise<Repo
 const toLines = (label: string, items: readonly unknown[]): readonly string[] =>
   items.map((item) => dataLine(label, item));
 
-const flattenVerdict = ({ state, severity, ignored, fromPast, text }: ApiGroupLag["verdict"]) => ({
+const flattenVerdict = ({ state, severity, ignored, fromPast, text, cause }: ApiGroupLag["verdict"]) => ({
   verdict: state,
   severity,
   ignored,
   fromPast,
   text,
+  cause,
 });
 
 const isFinal = ({ resumable }: ApiGap): boolean => !resumable;

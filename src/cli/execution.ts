@@ -333,6 +333,7 @@ const isBrieflySilent = ({ verdict, stream }: ApiGroupLag): boolean =>
   verdict.state === "SILENT" && (stream !== undefined || Number(verdict.inputs.waitedMs ?? 0) < 30_000);
 
 /** Whether a running group has a partition with records and no commit. Kafka Streams first commits after 30 s. */
-const mayCommitSoon = ({ state, partitions }: ApiGroupLag): boolean =>
+const mayCommitSoon = ({ state, verdict, partitions }: ApiGroupLag): boolean =>
   state === "Stable" &&
+  !verdict.cause &&
   partitions.some(({ lag, end, logStart, problem }) => lag === null && !problem && end !== logStart);

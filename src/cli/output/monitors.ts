@@ -75,10 +75,12 @@ export function printLag(result: ApiLag, terminal: Terminal): void {
     { title: "STATE", cell: ({ state }) => state ?? "", isOptional: true },
     { title: "READS", cell: ({ partitions }) => [...new Set(partitions.map(({ topic }) => topic))].join(", ") },
   ];
-  const explain = (row: Judged) =>
-    style(row) || hasRemark(row) || row.verdict.inputs.commitsOneShort
-      ? formatParagraph(row.verdict.text, 2, out, "dim")
-      : [];
+  const explain = (row: Judged) => {
+    const { text, cause, inputs } = row.verdict;
+    const isExplained = style(row) || hasRemark(row) || inputs.commitsOneShort;
+    const paragraphs = [...(isExplained ? [text] : []), ...(cause ? [cause.text, `Fix: ${cause.fix}`] : [])];
+    return paragraphs.flatMap((paragraph) => formatParagraph(paragraph, 2, out, "dim"));
+  };
   out.writeLines(formatTable(columns, groups, out, explain));
   if (groups.length && jobQueues.length) out.writeLines([""]);
   if (jobQueues.length)
@@ -86,9 +88,9 @@ export function printLag(result: ApiLag, terminal: Terminal): void {
   printPast(result, terminal);
   const caveats = new Set([...groups, ...jobQueues].flatMap(({ verdict }) => verdict.caveat ?? []));
   for (const caveat of caveats) printNote(caveat, terminal);
-  // Consumers that keep rejoining without a commit are no alarm, but rule out "no known problem".
+  // A cause, and consumers that keep rejoining without a commit, are no alarm. But they rule out "no known problem".
   const groupStyles = groups.map((group) =>
-    group.verdict.state === "NO_COMMIT" && group.verdict.inputs.rejoins ? "dim" : style(group),
+    !group.verdict.severity && (group.verdict.cause || group.verdict.inputs.rejoins) ? "dim" : style(group),
   );
   if (groups.length) printVerdict(groupStyles, "group", complete, terminal);
   const failed = jobQueues.reduce((sum, queue) => sum + (queue.failed ?? 0) + (queue.retrying ?? 0), 0);

@@ -77,4 +77,14 @@ export interface MemberChange {
 export interface PastMember {
   readonly id: string;
   readonly client: string;
+  readonly host: string;
+  /** Absent if the server has not recorded one. */
+  readonly limit?: HandlerLimit;
+}
+
+/** How long a member's handler may take before the member is dropped from its group. */
+export interface HandlerLimit {
+  readonly ms: number;
+  /** "poll": the time between two polls · "session": that between two heartbeats, which the handler holds up in KafkaJS */
+  readonly kind: "poll" | "session";
 }

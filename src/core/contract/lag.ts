@@ -84,10 +84,29 @@ export interface PartitionSource {
   address(topic: string, partition: number): Address;
   /** Reads the first record at or after a position that is not aborted; undefined if there is none. */
   nextRecord(position: Position, signal: AbortSignal): Promise<NextRecord | undefined>;
+  /** The most frequent key of the last records before a position; undefined if they have no keys. */
+  findTopKey(before: Position, signal: AbortSignal): Promise<TopKey | undefined>;
+  /** The open transaction that begins at a position; undefined if no coordinator shows it to this user. */
+  findTransaction(position: Position, signal: AbortSignal): Promise<TransactionOwner | undefined>;
   /** The present end of the log of group changes; undefined if the user cannot see that log. */
   markJoins(signal: AbortSignal): Promise<JoinsMark | undefined>;
   /** Which of some groups got a member since a mark, even if it has left again. */
   readJoins(groups: readonly string[], since: JoinsMark, signal: AbortSignal): Promise<Joins>;
+}
+
+export interface TopKey {
+  /** Decoded as in the record's document. */
+  readonly key: string;
+  /** The records with this key, and all that were read. */
+  readonly count: number;
+  readonly sampled: number;
+}
+
+export interface TransactionOwner {
+  /** The producer's `transactional.id`. */
+  readonly id: string;
+  /** When the coordinator will abort the transaction, in milliseconds since 1970 by its clock. */
+  readonly timesOutAt: number;
 }
 
 /** Offsets by partition. */
@@ -191,6 +210,8 @@ export interface GroupSample {
   readonly phase: GroupPhase;
   /** absent: not asked for, or not known (then `problem` says why) */
   readonly members?: readonly MemberSample[];
+  /** The name of the strategy that has assigned the partitions. It is read with the members. */
+  readonly assignor?: string;
   /** the partitions with a commit, and those assigned to a member that was read; sorted by topic and partition */
   readonly partitions: readonly PartitionSample[];
   /** With `includesUnread`, the number of such partitions of a group that `isSimple`. It may skip them on purpose, so they are not listed. */
@@ -240,6 +261,10 @@ export interface MemberSample {
   readonly host: string;
   /** absent if the group's protocol does not report it */
   readonly assigned?: readonly { readonly topic: string; readonly partitions: readonly number[] }[];
+  /** Names of topics, and patterns between slashes. Absent if the group's protocol does not report them. */
+  readonly subscribed?: readonly string[];
+  /** True: it has not yet followed the latest change of its group. Only the newer protocols report that. */
+  readonly isOutdated?: boolean;
   /** of a stream's consumer: its unacknowledged entries, and the milliseconds since it was last active */
   readonly pending?: bigint;
   readonly idle?: number;

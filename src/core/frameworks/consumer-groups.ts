@@ -43,3 +43,6 @@ export const hasConnectMember = ({ members = [] }: GroupSample): boolean =>
 
 /** By default, Kafka Streams commits every 30 s, and a sink of Kafka Connect every 60 s. */
 export const commitsSeldom = (group: GroupSample): boolean => hasStreamsMember(group) || hasConnectMember(group);
+
+/** The name of KafkaJS' default assignor. It hands out the leader's topics to all members, whatever they subscribe to. */
+export const KAFKAJS_ASSIGNOR = "RoundRobinAssigner";

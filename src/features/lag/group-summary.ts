@@ -4,8 +4,7 @@ import { LEFT } from "./rules/rules";
 import { ONE_SHORT } from "./rules/standing-rules";
 import { type Rates, type TimeLag, VERDICTS, verdictRank } from "./snapshot";
 
-/** The lag, and the records per second, below which a partition never counts as hot. */
-const HOT_LAG = 100;
+/** The records per second below which a partition never counts as hot. */
 const HOT_RATE = 1;
 
 /**
@@ -32,11 +31,9 @@ export class GroupSummary {
   private out = 0;
   private rated = false;
   private allRead = true;
-  private readonly lags: Float64Array;
   private readonly writes: Float64Array;
 
   constructor(rows: number) {
-    this.lags = new Float64Array(rows);
     this.writes = new Float64Array(rows);
   }
 
@@ -44,7 +41,6 @@ export class GroupSummary {
     const { sample, seen } = facts;
     const { lag } = sample;
     const isLeft = decided === LEFT;
-    this.lags[row] = lag === undefined || isLeft ? Number.NaN : Number(lag);
     this.writes[row] = rates.in === undefined || isLeft ? Number.NaN : rates.in;
     // Nothing can wait in a partition without records, whether something was committed or not.
     if (lag === undefined)
@@ -82,10 +78,15 @@ export class GroupSummary {
     this.worstWeight = weight;
   }
 
+  /** Compares the writes within each topic, whose rows are adjacent. A large lag alone may only mean that a partition is stuck. */
   markHot(partitions: readonly JudgedPartition[]): void {
-    for (const row of [...hotIndexes(this.lags, HOT_LAG), ...hotIndexes(this.writes, HOT_RATE)]) {
-      const partition = partitions[row];
-      if (partition) partition.hot = true;
+    for (let first = 0, end = 1; end <= partitions.length; end++) {
+      if (partitions[end]?.sample.topic === partitions[first]?.sample.topic) continue;
+      for (const index of hotIndexes(this.writes.subarray(first, end), HOT_RATE)) {
+        const partition = partitions[first + index];
+        if (partition) partition.hot = true;
+      }
+      first = end;
     }
   }
 

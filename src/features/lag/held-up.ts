@@ -13,8 +13,8 @@ const isHeldUp = ({ verdict: { state }, sample, timeLag }: PartitionLag): boolea
   HELD_UP.includes(state) && !!sample.lag && (state !== "REBALANCING" || (timeLag?.ms ?? 0) >= LIMITS.settle);
 
 /** The partitions whose next records are shown. In a share group, any record can be the one that is held up. */
-export function listHeldUp({ sample, partitions }: GroupLag): readonly PartitionLag[] {
-  if (sample.kind !== "group" || sample.type === "share") return [];
+export function listHeldUp({ sample, partitions, cause }: GroupLag): readonly PartitionLag[] {
+  if (sample.kind !== "group" || sample.type === "share" || cause?.clearsRecord) return [];
   // A paused connector explains the standstill, and its tasks would never leave the group for a skip.
   if (sample.connector?.halt === "paused") return [];
   const held = partitions.filter(isHeldUp);

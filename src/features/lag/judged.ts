@@ -10,6 +10,7 @@ import { PartitionVerdict, ruleFor } from "./rules/rules";
 import { UNREAD } from "./rules/standing-rules";
 import {
   type GroupLag,
+  type LagCause,
   type PartitionLag,
   type Rates,
   type TimeLag,
@@ -57,11 +58,12 @@ export class JudgedPartition implements PartitionLag {
 export class JudgedGroup implements GroupLag {
   readonly isRestarting: boolean;
   readonly isFromPast: boolean;
+  cause?: LagCause;
   private points?: readonly TrendPoint[];
 
   constructor(
-    private readonly facts: GroupFacts,
-    private readonly history: GroupHistory,
+    readonly facts: GroupFacts,
+    readonly history: GroupHistory,
     readonly verdict: Verdict,
     readonly partitions: readonly JudgedPartition[],
     readonly lag: GroupLag["lag"],

@@ -1,11 +1,14 @@
 import type { GroupSample, LagSample, Missing, Retention } from "../../core/contract/lag";
 import { inSlices } from "../../core/deadline";
 import { ActiveJobs } from "./active-jobs";
+import { findCause } from "./causes/causes";
+import { EvidenceReader } from "./causes/evidence";
 import { type DetailRequests, detailsToRead } from "./details-to-read";
 import { isTail, LIMITS, type Limits, quietFor } from "./facts";
 import { HiddenWorkers } from "./hidden-workers";
 import { at, GroupHistory, knownAt, partitionKey, slotsFor } from "./history";
 import { buildGroupFacts, groupRank, judgeGroup } from "./judge";
+import { JudgedGroup } from "./judged";
 import { MalformedRecords } from "./malformed-records";
 import { observe, observeMembers } from "./observe";
 import { maxPointsFor } from "./past/curve";
@@ -25,6 +28,7 @@ export class LagJudge {
   readonly hiddenWorkers: HiddenWorkers;
   readonly activeJobs: ActiveJobs;
   readonly malformed = new MalformedRecords();
+  readonly evidence = new EvidenceReader();
   private readonly histories = new Map<string, GroupHistory>();
   private readonly retentions = new Map<string, Retention>();
   readonly limits: Limits;
@@ -140,6 +144,15 @@ export class LagJudge {
     return { takenAt: sample.takenAt, groups, missing: [...sample.missing, ...missing] };
   }
 
+  /** Adds the causes to the last snapshot, once their evidence has been read. */
+  *explain({ groups }: LagSnapshot): Generator<void> {
+    for (const group of groups) {
+      if (group instanceof JudgedGroup)
+        group.cause = findCause(group, group.facts, group.history, this.evidence.get(group));
+      yield;
+    }
+  }
+
   private *observeAll({ groups, takenAt }: LagSample, maxPause: number): Generator<void> {
     for (const group of groups) {
       const history = this.getHistory(group, takenAt);
@@ -230,7 +243,7 @@ export class LagJudge {
   }
 }
 
-function withMembers(group: GroupSample, { members, leftTopics, partitions }: GroupSample): GroupSample {
+function withMembers(group: GroupSample, { members, assignor, leftTopics, partitions }: GroupSample): GroupSample {
   const described = new Map(partitions.map((partition) => [partitionKey(partition), partition]));
   const owned = group.partitions.map((partition) => {
     const { member, queue } = described.get(partitionKey(partition)) ?? {};
@@ -238,7 +251,7 @@ function withMembers(group: GroupSample, { members, leftTopics, partitions }: Gr
     const oldestAt = partition.queue?.oldestAt ?? queue?.oldestAt;
     return { ...partition, member, ...(partition.queue && { queue: { ...partition.queue, oldestAt } }) };
   });
-  return { ...group, members, leftTopics, partitions: owned };
+  return { ...group, members, assignor, leftTopics, partitions: owned };
 }
 
 const activeLag = ({ lag, leftLag = 0n }: GroupLag): bigint => (lag.total === undefined ? -1n : lag.total - leftLag);

@@ -1,7 +1,7 @@
 import { BoundedMap } from "../../core/collections/bounded-map";
 import type { JobQueuesSample } from "../../core/contract/job-queues";
 import type { LagSource, Missing } from "../../core/contract/lag";
-import { withDeadline } from "../../core/deadline";
+import { inSlices, withDeadline } from "../../core/deadline";
 import { errorMessage, isFailure } from "../../core/failure";
 import { type Text, text, verbatim } from "../../core/text";
 import { Monitor, type MonitorParts } from "../monitor";
@@ -42,7 +42,7 @@ const CLOSER_LOOK = 5_000;
 const EDIT_SEEN_WITHIN = 10_000;
 
 const MAX_INCLUDED = 1_000;
-/** The silent, stalled or stopped groups whose next records are decoded. */
+/** The silent, stalled or stopped groups whose next records are decoded, and the slow ones whose members are read. */
 const MAX_STANDING = 20;
 
 /** Watches the groups of one connection. Keep it for as long as the connection lives: it holds the history. */
@@ -55,7 +55,7 @@ export class LagMonitor extends Monitor<LagSnapshot> {
   private memory?: Promise<LagMemory | undefined>;
   /** True: the user has asked for the next read. */
   private isRefresh = false;
-  /** groups whose members the next read must include, because their verdict depends on them */
+  /** groups whose members the next read must include, because their verdict or its cause depends on them */
   private silent: ReadonlySet<string> = new Set();
 
   constructor(private readonly source: LagMonitorParts) {
@@ -178,7 +178,9 @@ export class LagMonitor extends Monitor<LagSnapshot> {
       signal,
       status.state === "reading",
     );
-    await this.markMalformed(judge, snapshot, signal);
+    await Promise.all([this.markMalformed(judge, snapshot, signal), this.readEvidence(judge, snapshot, signal)]);
+    await inSlices(judge.explain(snapshot), signal);
+    this.silent = new Set([...wants.members, ...listBehind(snapshot)]);
     const stalled = new Set(listStalled(snapshot));
     for (const id of listStalled(this.last)) if (!stalled.has(id)) past.outdate(id);
     memory?.save(() => judge.remember(snapshot.groups));
@@ -218,11 +220,20 @@ export class LagMonitor extends Monitor<LagSnapshot> {
     stalls.settle();
   }
 
-  /** Only for views. A failure leaves no gap, since no verdict depends on it. */
+  /** A failure leaves a verdict without its cause, which is no gap. */
+  private async readEvidence({ evidence }: LagJudge, { groups, takenAt }: LagSnapshot, signal: AbortSignal) {
+    const due = evidence.listDue(groups, takenAt);
+    if (!due.length) return;
+    await this.lookCloser(text("Records"), signal, async ({ partitions }, inner) => {
+      if (partitions) await evidence.read(due, partitions, takenAt, inner);
+    });
+  }
+
+  /** Programs and watches need it only as the cause of a stall. A failure leaves no gap, since no verdict depends on it. */
   private async markMalformed({ malformed }: LagJudge, { groups, takenAt }: LagSnapshot, signal: AbortSignal) {
-    if (this.readers().every(({ background }) => background)) return;
+    const hasView = this.readers().some(({ background }) => !background);
     const standing = [...groups.filter(isStanding), ...groups.filter(({ verdict }) => verdict.state === "STOPPED")]
-      .filter(({ sample }) => sample.kind === "group")
+      .filter(({ sample, verdict }) => sample.kind === "group" && (hasView || verdict.state === "STALLED"))
       .slice(0, MAX_STANDING);
     if (!standing.length) return;
     await this.lookCloser(text("Records"), signal, async ({ partitions }, inner) => {
@@ -255,6 +266,12 @@ export class LagMonitor extends Monitor<LagSnapshot> {
 
 const listStalled = (snapshot: LagSnapshot | undefined): readonly string[] =>
   (snapshot?.groups ?? []).flatMap(({ sample, verdict }) => (verdict.state === "STALLED" ? sample.id : []));
+
+const listBehind = ({ groups }: LagSnapshot): readonly string[] =>
+  groups
+    .filter(({ sample, verdict }) => sample.kind === "group" && verdict.state === "FALLING_BEHIND")
+    .slice(0, MAX_STANDING)
+    .map(({ sample }) => sample.id);
 
 /** Throws the error if the read was cancelled. */
 function toMissing(what: Text, error: unknown, signal: AbortSignal): Missing {

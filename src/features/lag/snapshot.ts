@@ -105,6 +105,20 @@ export interface GroupLag extends Leveled {
   readonly partitions: readonly PartitionLag[];
   /** Present if it is silent, stalled or stopped before a record that cannot be decoded. It changes no verdict. */
   malformed?: MalformedRecord;
+  /** Present only where there is evidence for one. It changes no verdict, and fails no check. */
+  cause?: LagCause;
+}
+
+/** Why a group has its verdict, or what is wrong in spite of it. */
+export interface LagCause {
+  /** As in docs/rules/lag-causes.md. */
+  readonly id: string;
+  readonly text: Text;
+  readonly fix: Text;
+  /** Present if `text` quotes a record: the same without the quote. */
+  readonly maskedText?: Text;
+  /** True: the next record is not at fault, so skipping it would only lose it. */
+  readonly clearsRecord?: boolean;
 }
 
 export interface MalformedRecord {
@@ -120,7 +134,7 @@ export interface PartitionLag {
   readonly timeLag?: TimeLag;
   readonly rates: Rates;
   readonly trend: readonly TrendPoint[];
-  /** it carries much more of the group's lag or load than the others do */
+  /** True: it gets many more records than the other partitions of its topic. */
   readonly hot: boolean;
 }
 

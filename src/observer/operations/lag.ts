@@ -42,7 +42,12 @@ export async function readLag({ observer, address, signal, render, mask }: Call,
   const result = addHints(render, apiLag(snapshot, requested, render, outside, since), ...suggestions);
   return addHints(
     render,
-    mask ? { ...result, groups: await Promise.all(result.groups.map((one) => maskFailure(one, mask))) } : result,
+    mask
+      ? {
+          ...result,
+          groups: await Promise.all(maskCauses(result.groups, snapshot, render).map((one) => maskFailure(one, mask))),
+        }
+      : result,
     address.path.length > 0 &&
       !isParent &&
       (group ?? topic ?? groups) === undefined &&
@@ -65,6 +70,21 @@ function suggestGroupId(name: string, known: readonly string[]): Text | undefine
   return id === undefined
     ? suggestNearest(name, known)
     : text("Name the group by its whole ID, such as “{0}”.", shown(id));
+}
+
+/** A cause may quote a key. */
+export function maskCauses(
+  groups: readonly ApiGroupLag[],
+  snapshot: LagSnapshot,
+  render: RenderText,
+): readonly ApiGroupLag[] {
+  const texts = new Map(snapshot.groups.map(({ sample, cause }) => [sample.id, cause?.maskedText]));
+  return groups.map((group) => {
+    const [{ verdict }, masked] = [group, texts.get(group.group)];
+    return verdict.cause && masked
+      ? { ...group, verdict: { ...verdict, cause: { ...verdict.cause, text: render(masked) } } }
+      : group;
+  });
 }
 
 /** The exception of a failed consumer may quote a record. */
@@ -135,7 +155,7 @@ function apiGroup(group: GroupLag, render: RenderText): ApiGroupLag {
 }
 
 function apiVerdict(group: GroupLag, render: RenderText): ApiGroupLag["verdict"] {
-  const { verdict } = group;
+  const { verdict, cause } = group;
   return {
     state: verdict.state,
     ...apiLevel(group, listLagRules(group)),
@@ -143,6 +163,7 @@ function apiVerdict(group: GroupLag, render: RenderText): ApiGroupLag["verdict"]
     inputs: verdict.inputs,
     text: render(verdict.text),
     ...(verdict.caveat && { caveat: render(verdict.caveat) }),
+    ...(cause && { cause: { id: cause.id, text: render(cause.text), fix: render(cause.fix) } }),
     ...(group.isFromPast && { fromPast: true }),
   };
 }

@@ -243,7 +243,7 @@ describe("hot partitions", () => {
     assert.deepEqual(hot(Number.NaN, Number.NaN, Number.NaN), []);
   });
 
-  it("are marked for their lag and for what is written to them", async () => {
+  it("are marked for what is written to them, and not for their lag", async () => {
     const scenario = new Scenario();
     for (const n of [0, 1]) {
       const end = (index: number) => (index === 2 ? n * 1_000 : n * 10);
@@ -254,7 +254,7 @@ describe("hot partitions", () => {
     }
     assert.deepEqual(
       scenario.group().partitions.map(({ hot: isHot }) => isHot),
-      [false, true, true, false],
+      [false, false, true, false],
     );
   });
 });

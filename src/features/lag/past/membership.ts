@@ -1,6 +1,6 @@
 import { countLeading } from "../../../core/collections/count-leading";
 import type { GroupSample } from "../../../core/contract/lag";
-import type { MemberChange, MembersPast } from "../../../core/contract/lag-past";
+import type { MemberChange, MembersPast, PastMember } from "../../../core/contract/lag-past";
 import type { MemberSpan } from "./story";
 
 /** Enough for three hours of a consumer that restarts every 6 seconds. */
@@ -118,6 +118,16 @@ export class Membership {
       if (count && fresh.size >= count) return at;
     }
     return undefined;
+  }
+
+  /** The members that the server's records name as the latest ones. */
+  listRecorded(): readonly PastMember[] {
+    const members = new Map<string, PastMember>();
+    for (const { added = [], removed = [] } of this.changes) {
+      for (const id of removed) members.delete(id);
+      for (const member of added) members.set(member.id, member);
+    }
+    return [...members.values()];
   }
 
   listAfter(time: number): readonly KnownChange[] {

@@ -1,6 +1,8 @@
 // The rule for consumers that start again and again without getting further.
+
 import { clockTime, count, joinSentences, type Text, text } from "../../../core/text";
 import { type Facts, formatBacklog, type GroupFacts, iso, offset, type Rule } from "../facts";
+import { listDrops } from "../past/drops";
 import { hasWork, suspectShortCommit } from "./standing-rules";
 
 /** The number of joins since a time, if they are more than a deployment explains, and still go on. */
@@ -15,6 +17,7 @@ export function countLoop({ membership, takenAt, limits }: GroupFacts, since: nu
 
 /** Samples miss quick restarts, so only the server's records give the whole number. */
 export function formatRejoins({ membership, takenAt, limits }: GroupFacts, rejoins: number, since: number): Text {
+  if (rejoins === 1) return text("A consumer has rejoined since {0}.", clockTime(since));
   const { from = takenAt, to = 0 } = membership?.recorded ?? {};
   const isWhole = from <= since && takenAt - to <= limits.coarse;
   return text(
@@ -26,7 +29,21 @@ export function formatRejoins({ membership, takenAt, limits }: GroupFacts, rejoi
 
 const standingSince = ({ group, seen }: Facts): number => seen?.standingSince ?? group.takenAt;
 
-const countRejoins = (facts: Facts): number | undefined => countLoop(facts.group, standingSince(facts));
+/** A slow handler is back within this many of its time limits. A later join is somebody's restart. */
+const MAX_ABSENCE_IN_LIMITS = 3;
+
+/** The number of joins of consumers that are dropped at a time limit. One is enough, since such a loop takes minutes for each turn. */
+function countSlowLoop({ membership, takenAt, limits }: GroupFacts, since: number): number | undefined {
+  const rejoins = membership?.countRejoins(since, takenAt);
+  const drops = membership && rejoins ? listDrops(membership, since, takenAt) : [];
+  const [first, last] = [drops[0], drops.at(-1)];
+  if (!rejoins || !first || !last || rejoins.lastAt < first.at) return undefined;
+  const absence = (rejoins.lastAt >= last.at ? rejoins.lastAt : takenAt) - last.at;
+  return absence <= Math.max(MAX_ABSENCE_IN_LIMITS * last.limit.ms, limits.restart) ? rejoins.count : undefined;
+}
+
+const countRejoins = (facts: Facts): number | undefined =>
+  countLoop(facts.group, standingSince(facts)) ?? countSlowLoop(facts.group, standingSince(facts));
 
 /** It holds in every phase of the group, so that the verdict does not change with each crash. */
 export const CRASH_LOOP: Rule = {

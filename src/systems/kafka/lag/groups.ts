@@ -158,6 +158,7 @@ export function groupSample(reading: GroupResponses, partitions: Partitions): Gr
     ...(state ? { state } : {}),
     phase: toPhase(state),
     ...(members ? { members } : {}),
+    ...(details?.assignor ? { assignor: details.assignor } : {}),
     partitions: partitionSamples(reading, members ?? [], partitions),
     ...(leftTopics.length ? { leftTopics } : {}),
     // A group gets its protocol type from its first member, and keeps it.
@@ -184,7 +185,7 @@ function findLeftTopics(reading: GroupResponses): readonly string[] {
 }
 
 function memberSample(member: Member, details: GroupDetails, partitions: Partitions): MemberSample {
-  const { id, instanceId, clientId, host } = member;
+  const { id, instanceId, clientId, host, subscribed, epoch } = member;
   const topics = listAssignedTopics(member, details)?.map(({ topic, partitions: numbers, areTasks }) => ({
     topic,
     partitions: areTasks ? partitions.existing(topic, numbers) : numbers,
@@ -194,6 +195,8 @@ function memberSample(member: Member, details: GroupDetails, partitions: Partiti
     ...(instanceId === undefined ? {} : { instanceId }),
     clientId,
     host,
+    ...(subscribed ? { subscribed } : {}),
+    ...(epoch !== undefined && epoch < (details.epoch ?? 0) ? { isOutdated: true } : {}),
     ...(topics ? { assigned: topics.filter((topic) => topic.partitions.length > 0) } : {}),
   };
 }

@@ -1,5 +1,7 @@
 // The records of `__consumer_offsets` that tell who is in a group.
-import type { PastMember } from "../../../core/contract/lag-past";
+
+import type { HandlerLimit, PastMember } from "../../../core/contract/lag-past";
+import { KAFKAJS_ASSIGNOR } from "../../../core/frameworks/consumer-groups";
 import type { Decoded } from "../../../core/values/decoded";
 import { GROUPS_TOPIC } from "../client/metadata";
 import type { LogRecord } from "../client/records/record-cursor";
@@ -43,17 +45,36 @@ export function readMemberRecord(record: Pick<LogRecord, "key" | "value">): Memb
   }
   if (value === null) return { group, is: "deleted" };
   if (type !== ROSTER) return undefined;
-  const members = getList(value, "members").map((member) => toMember(String(getField(member, "memberId")), member));
+  const members = getList(value, "members").map((member) =>
+    toMember(String(getField(member, "memberId")), member, getField(value, "protocol")),
+  );
   return { group, is: "roster", members };
 }
 
 export const listMembers = (record: MemberRecord): readonly LoggedMember[] =>
   record.is === "roster" ? record.members : record.is === "member" ? [record.member] : [];
 
-function toMember(id: string, fields: Decoded): LoggedMember {
+function toMember(id: string, fields: Decoded, assignor?: Decoded): LoggedMember {
   const topics = [...getList(fields, "subscription"), ...getList(fields, "subscribedTopicNames")].map(String);
   const hasOtherTopics = !topics.length || Boolean(getField(fields, "subscribedTopicRegex"));
-  return { id, client: String(getField(fields, "clientId")), topics, hasOtherTopics };
+  const host = String(getField(fields, "clientHost")).replace(/^\//, "");
+  return {
+    id,
+    client: String(getField(fields, "clientId")),
+    host,
+    limit: findLimit(fields, assignor),
+    topics,
+    hasOtherTopics,
+  };
+}
+
+/** Java and librdkafka send their `max.poll.interval.ms` as the rebalance timeout. */
+function findLimit(fields: Decoded, assignor: Decoded | undefined): HandlerLimit | undefined {
+  const session = Number(getField(fields, "sessionTimeout"));
+  if (assignor === KAFKAJS_ASSIGNOR) return { kind: "session", ms: session };
+  const ms = Number(getField(fields, "rebalanceTimeout") ?? getField(fields, "rebalanceTimeoutMs"));
+  // If both limits are the same, a member that has crashed is dropped at the same moment as a slow one.
+  return ms > 0 && ms !== session ? { kind: "poll", ms } : undefined;
 }
 
 const getField = (fields: Decoded, name: string): Decoded | undefined =>

@@ -36,7 +36,7 @@ export async function readNextRecord(call: CallContext, position: Position): Pro
 
 const isDecoded = (decoding: Decoding): boolean => !isAsWritten(decoding) && !(decoding.value instanceof Uint8Array);
 
-function formatPart(bytes: Uint8Array, decoding: Decoding | undefined): string {
+export function formatPart(bytes: Uint8Array, decoding: Decoding | undefined): string {
   if (!decoding || !isDecoded(decoding)) return utf8(bytes) ?? writeJson(inBase64(bytes).json);
   return typeof decoding.value === "string" ? decoding.value : decodedJson(decoding.value);
 }

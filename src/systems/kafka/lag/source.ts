@@ -18,6 +18,8 @@ import { groupProblem, missingParts, Partitions } from "./partitions";
 import { KafkaPastReader } from "./past/past-reader";
 import { QuerySampler } from "./queries";
 import { fetchRecordTimes } from "./record-times";
+import { findTopKey } from "./top-key";
+import { findTransactionOwner } from "./transaction-owner";
 import { addUnread } from "./unread-partitions";
 
 export function kafkaLag(connection: Connection, run: RunCall): LagSource {
@@ -38,6 +40,8 @@ export function kafkaLag(connection: Connection, run: RunCall): LagSource {
     partitions: {
       address: (topic, partition) => addressIn({ connection }, "topics", topic, String(partition)),
       nextRecord: (position, signal) => run(signal, (call) => readNextRecord(call, position)),
+      findTopKey: (before, signal) => run(signal, (call) => findTopKey(call, before)),
+      findTransaction: (position, signal) => run(signal, ({ cluster }) => findTransactionOwner(cluster, position)),
       markJoins: (signal) => run(signal, ({ cluster }) => markJoins(cluster)),
       readJoins: (groups, since, signal) => run(signal, ({ cluster }) => readJoins(cluster, groups, since)),
     },

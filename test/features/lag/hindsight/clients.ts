@@ -10,8 +10,12 @@ import { CLIENT_ID, type Group, type Mode } from "./groups";
 /** Starts the consumer of a group, or changes what it does. */
 export type SetMode = (group: Group, mode: Mode) => Promise<void>;
 
-/** @param output the descriptor of a file for what it prints */
-export async function startPython(file: string, args: readonly string[], output?: number): Promise<ChildProcess> {
+/** @param output the descriptor of a file for what it prints, or a pipe */
+export async function startPython(
+  file: string,
+  args: readonly string[],
+  output?: number | "pipe",
+): Promise<ChildProcess> {
   const { command, env } = await python(CONFLUENT_KAFKA);
   return spawn(command, [join(__dirname, file), ...args], { env, stdio: ["pipe", output ?? "ignore", "inherit"] });
 }

@@ -4,11 +4,12 @@ import type {
   GroupSample,
   LagSource,
   PartitionSample,
+  PartitionSource,
   PastRequest,
   RecordQuery,
   RecordTime,
 } from "../../../../src/core/contract/lag";
-import type { GroupPast, MemberChange } from "../../../../src/core/contract/lag-past";
+import type { GroupPast, HandlerLimit, MemberChange } from "../../../../src/core/contract/lag-past";
 import { text } from "../../../../src/core/text";
 import { LagMonitor } from "../../../../src/features/lag/monitor";
 import type { LagMemory } from "../../../../src/features/lag/past/memory";
@@ -30,6 +31,8 @@ export interface Script {
   row?(second: number, index: number): Partial<PartitionSample>;
   /** Replaces parts of the record at an offset. */
   readonly records?: Readonly<Record<number, Partial<RecordTime>>>;
+  limit?(member: string): HandlerLimit;
+  readonly source?: Partial<PartitionSource>;
   readonly retentionMs?: number;
   readonly hasOldTimestamps?: boolean;
   /** True: the server has only the last rebalance, and the last commit of each partition. */
@@ -133,6 +136,10 @@ export class World implements LagSource {
     };
   }
 
+  get partitions() {
+    return this.script.source as PartitionSource | undefined;
+  }
+
   retention = async () => new Map();
   groupAddress = () => ({ profile: "local", connection: "kafka", path: [] });
 
@@ -158,7 +165,9 @@ export class World implements LagSource {
     });
     const changes = seconds.flatMap((s): MemberChange[] => {
       const [before, now] = [s ? this.membersAt(s - 1) : [], this.membersAt(s)];
-      const added = now.filter((id) => !before.includes(id)).map((id) => ({ id, client: id }));
+      const added = now
+        .filter((id) => !before.includes(id))
+        .map((id) => ({ id, client: id, host: "10.0.0.1", limit: this.script.limit?.(id) }));
       const [joined, removed] = [added.length, before.filter((id) => !now.includes(id))];
       return joined || now.length !== before.length
         ? [{ at: toTime(s), count: now.length, joined, client: "app", added, removed }]

@@ -4,21 +4,19 @@ import { isStanding } from "../../../../features/lag/malformed-records";
 import type { GroupLag } from "../../../../features/lag/snapshot";
 import { headline } from "./group-rows";
 
-export const LOOP_ADVICE = text(
-  "Look for an error in the consumer's log. If it fails on this record, fix the consumer or skip the record.",
-);
-
 /** How long work has waited, the verdict with its likely cause, and the time of the last progress. */
 export function describeFinding(group: GroupLag): Text {
-  const { malformed, verdict } = group;
+  const { malformed, verdict, cause } = group;
   // The sentence of a stall already has its time.
   const lastProgressAt = verdict.state === "STALLED" ? undefined : verdict.lastProgressAt;
   return [
     ...describeOldest(group),
     headline(group),
     ...(lastProgressAt === undefined ? [] : [text("Last progress: {0}.", clockTime(lastProgressAt))]),
-    ...(malformed ? [text("The next record, {0}, is malformed.", malformed.name)] : []),
-    ...(malformed && isStanding(group) ? [malformed.fault] : []),
+    ...(cause ? [cause.text] : []),
+    ...(malformed && !cause ? [text("The next record, {0}, is malformed.", malformed.name)] : []),
+    ...(malformed && isStanding(group) && !cause?.clearsRecord ? [malformed.fault] : []),
+    ...(cause ? [cause.fix] : []),
   ].reduce(joinSentences);
 }
 

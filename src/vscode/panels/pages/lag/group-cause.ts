@@ -4,6 +4,8 @@ import { formatAddress } from "../../../../core/address";
 import { clip } from "../../../../core/bytes";
 import type { LagKind, NextRecord, PartitionSample } from "../../../../core/contract/lag";
 import { plural, type Text, text } from "../../../../core/text";
+import { formatCause } from "../../../../features/lag/causes/cause";
+import { LOOP_ADVICE, LOSS_ADVICE } from "../../../../features/lag/causes/record-causes";
 import { getDeadLetters } from "../../../../features/lag/dead-letters";
 import { listHeldUp } from "../../../../features/lag/held-up";
 import { countFailedJobs, jobFigures } from "../../../../features/lag/job-rows";
@@ -16,14 +18,13 @@ import type { Cause, NextStep } from "../monitors/cause";
 import { findLagCaveat, groupTone } from "../monitors/lag-figures";
 import { QUEUE_EDITS } from "../queues/queue-edits";
 import { findMalformed, type GetRecord, readNext } from "./blocking-record";
-import { LOOP_ADVICE } from "./finding-text";
 import { CONNECTOR_ACTIONS, GROUP_ACTIONS } from "./group-fixes";
 import { headline } from "./group-rows";
 import { hasEditableOffsets, PARTITION_ACTIONS, partitionRowId } from "./partition-table";
 import { chooseQueryStep } from "./query-details";
 
 const ADVICE: Partial<Record<VerdictState, Text>> = {
-  DATA_LOSS: text("Send the lost data again from its source, and raise the retention."),
+  DATA_LOSS: LOSS_ADVICE,
   STOPPED: text("Start a consumer, or look in its log for why it has stopped."),
   STALLED: text("The consumer may hang or keep failing. Look for an error in its log."),
   SILENT: text("The consumer may hang, or only be busy with a large batch."),
@@ -48,6 +49,7 @@ export function explainVerdict(group: GroupLag, actions: readonly string[], getR
     ...(advice && actions.includes(WATCH.id) && { button: WATCH }),
     ...(link && { button: { id: OPEN_LINK, label: link.title, row: formatAddress(link.address) } }),
     ...STEPS[sample.kind]?.(group, getRecord),
+    ...(group.cause && { advice: formatCause(group.cause) }),
   };
 }
 
@@ -80,13 +82,17 @@ function chooseQueueStep(group: GroupLag): NextStep {
 
 function chooseGroupStep(group: GroupLag, getRecord?: GetRecord): NextStep {
   const { sample, verdict } = group;
+  if (group.cause?.clearsRecord) return {};
   const skip = getRecord && verdict.state !== "DATA_LOSS" ? chooseMalformedStep(group, getRecord) : undefined;
   if (skip) return skip;
   if (sample.query) return chooseQueryStep(verdict.state);
   const edit = sample.connector?.halt ? "resumeConnector" : "restartConnector";
   if (sample.connector?.edits.includes(edit))
     return { advice: undefined, button: CONNECTOR_ACTIONS.find(({ id }) => id === edit) };
-  if (verdict.state === "FALLING_BEHIND") return { advice: adviseScaling(group) };
+  if (verdict.state === "FALLING_BEHIND")
+    return sample.type === "share"
+      ? {}
+      : { advice: text("Make the handler faster. More members help only while one has several partitions.") };
   if (verdict.rejoins !== undefined) return chooseLoopStep(group, getRecord);
   // Without a commit, the record at which a loop starts is unknown.
   if (verdict.inputs.rejoins) return { advice: ADVICE.STALLED };
@@ -117,19 +123,6 @@ function chooseLoopStep(group: GroupLag, getRecord?: GetRecord): NextStep {
     ...(next?.is === "read" && next.record && { quote: quoteRecord(held.sample, next.record) }),
     ...(hasEditableOffsets(sample) && { advice: LOOP_ADVICE, alternative: { ...PARTITION_ACTIONS.skip, row } }),
   };
-}
-
-/** Outside of a share group, only one member reads a partition, so more members do not always help. */
-function adviseScaling({ sample, verdict, partitions }: GroupLag): Text | undefined {
-  if (sample.type === "share") return ADVICE.FALLING_BEHIND;
-  const worst = partitions.find(
-    ({ sample: { topic, partition } }) => topic === verdict.topic && partition === verdict.partition,
-  );
-  return worst?.hot
-    ? text(
-        "This partition carries much more than the others. Make its consumer faster, or spread the keys more evenly.",
-      )
-    : text("Make the consumers faster, or add more, up to one for each partition.");
 }
 
 function chooseMalformedStep(group: GroupLag, getRecord: GetRecord): NextStep | undefined {

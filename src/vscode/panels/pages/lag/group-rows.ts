@@ -60,7 +60,8 @@ export async function groupTable(
 /** @param range only for a visible row: adds the tooltips, and the line chart of the lag in that time */
 export function groupRow(group: GroupLag, reader: LocaleContext, actions: readonly string[], range?: Period): Row {
   const closely = range !== undefined;
-  const caveat = closely ? findLagCaveat(group) : undefined;
+  const remark = needsLook(group) ? undefined : group.cause?.text;
+  const caveat = closely ? (remark ?? findLagCaveat(group)) : undefined;
   const write = new TableWriter(reader);
   const { sample, verdict } = group;
   const view = KIND_VIEWS[sample.kind];
@@ -79,7 +80,7 @@ export function groupRow(group: GroupLag, reader: LocaleContext, actions: readon
       },
       timeLag: timeLagCell(group, write, view.timeLagMethod),
       trend: sparkCell(group, write, range),
-      cause: needsLook(group) ? write.say(headline(group)) : "",
+      cause: group.cause || needsLook(group) ? write.say(group.cause?.text ?? headline(group)) : "",
       eta: etaCell(group, write),
       ...view.cells(group, write, closely),
     },

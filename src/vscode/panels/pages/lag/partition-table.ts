@@ -32,15 +32,17 @@ export function parsePartitionRowId(id: string): (PartitionName & { readonly gro
 export const hasEditableOffsets = ({ type, query }: GroupSample): boolean =>
   !query && type !== "share" && type !== "streams";
 
-function listActions({ lag, problem }: PartitionSample, group: GroupSample): readonly string[] {
+function listActions({ lag, problem }: PartitionSample, { sample: group, cause }: GroupLag): readonly string[] {
   const { open, skip, reset } = PARTITION_ACTIONS;
   if (problem) return [];
   if (!hasEditableOffsets(group)) return lag ? [open.id] : [];
-  return lag ? [open.id, skip.id, reset.id] : [reset.id];
+  if (!lag) return [reset.id];
+  return cause?.clearsRecord ? [open.id, reset.id] : [open.id, skip.id, reset.id];
 }
 
 /** A tree of topics and their partitions, each with a bar and its offsets. */
-export function partitionTable({ partitions, sample }: GroupLag, reader: LocaleContext): Section {
+export function partitionTable(group: GroupLag, reader: LocaleContext): Section {
+  const { partitions, sample } = group;
   const write = new TableWriter(reader);
   const owners = new Map((sample.members ?? []).map((member) => [member.id, member]));
   const byTopic = groupBy(partitions, (partition) => partition.sample.topic);
@@ -74,7 +76,7 @@ export function partitionTable({ partitions, sample }: GroupLag, reader: LocaleC
     ],
     [...byTopic].flatMap(([topic, own]) => [
       topicRow(topic, own, write),
-      ...own.map((partition) => partitionRow(partition, sample, owners.get(partition.sample.member ?? ""), write)),
+      ...own.map((partition) => partitionRow(partition, group, owners.get(partition.sample.member ?? ""), write)),
     ]),
   );
 }
@@ -102,7 +104,7 @@ const verdictRank = ({ verdict }: PartitionLag): number => VERDICTS.indexOf(verd
 
 function partitionRow(
   partition: PartitionLag,
-  group: GroupSample,
+  group: GroupLag,
   owner: MemberSample | undefined,
   write: TableWriter,
 ): Row {
@@ -111,7 +113,7 @@ function partitionRow(
   const name = sample.partition.toString();
   const bar = barCell(sample, write);
   return {
-    id: partitionRowId(group.id, sample),
+    id: partitionRowId(group.sample.id, sample),
     actions: listActions(sample, group),
     parent: topicId(sample.topic),
     cells: {
@@ -119,7 +121,7 @@ function partitionRow(
         ? write.cell(text("{0} · hot", name), {
             sort: sample.partition,
             tone: "warning",
-            title: text("It carries much more of the group's lag or load than the other partitions."),
+            title: text("{0} gets many more records than the topic's other partitions.", `${sample.topic}/${name}`),
           })
         : { text: name, sort: sample.partition },
       verdict: verdictCell(partition, write),

@@ -5,6 +5,9 @@ import { clip } from "../../../../core/bytes";
 import { groupBy } from "../../../../core/collections/group-by";
 import { count, plural, type Text, text } from "../../../../core/text";
 import { abbreviateNames } from "../../../../core/wording/abbreviate-names";
+import { formatCause } from "../../../../features/lag/causes/cause";
+import { DIFFERENT_SUBSCRIPTIONS, NEVER_COMMITS } from "../../../../features/lag/causes/member-causes";
+import { DELETED_UNREAD } from "../../../../features/lag/causes/record-causes";
 import type { GroupLag } from "../../../../features/lag/snapshot";
 import { bySeverity } from "../../../../features/trouble/counts";
 import { TRACE_OF_CHECKS } from "../../../../features/trouble/summary";
@@ -113,6 +116,18 @@ const NOTES: readonly { applies(group: GroupLag): unknown; format(names: string)
     applies: ({ verdict }) => verdict.state === "NO_COMMIT" && verdict.inputs.rejoins,
     format: (names) => text("The consumers of {0} keep rejoining, and have committed nothing.", names),
   },
+  {
+    applies: ({ cause }) => cause?.id === DELETED_UNREAD.id,
+    format: (names) => text("Records were probably deleted before {0} read them.", names),
+  },
+  {
+    applies: ({ cause }) => cause?.id === NEVER_COMMITS.id,
+    format: (names) => text("The consumers of {0} are running, but have committed nothing.", names),
+  },
+  {
+    applies: ({ cause, verdict }) => cause?.id === DIFFERENT_SUBSCRIPTIONS.id && verdict.state !== "STALLED",
+    format: (names) => text("The members of {0} subscribe to different topics.", names),
+  },
 ];
 
 function writeNotes({ connection, lag }: ConnectionOverview, write: TableWriter): Sentence[] {
@@ -120,9 +135,9 @@ function writeNotes({ connection, lag }: ConnectionOverview, write: TableWriter)
     const groups = lag?.snapshot?.groups.filter(applies) ?? [];
     const names = abbreviateNames(groups.map(({ sample }) => clip(sample.id, MAX_NAME_LENGTH)));
     return groups.slice(0, 1).map(
-      ({ sample, verdict }): Sentence => ({
+      ({ sample, verdict, cause }): Sentence => ({
         text: write.say(format(names)),
-        note: verdict.caveat && write.say(verdict.caveat),
+        note: cause ? write.say(formatCause(cause)) : verdict.caveat && write.say(verdict.caveat),
         tone: "info",
         link: writeLink(text("Show Lag"), locate("lag", connection, sample.id), write),
       }),

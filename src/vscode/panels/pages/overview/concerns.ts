@@ -6,6 +6,7 @@ import { formatReason } from "../../../../core/failure";
 import { count, joinSentences, plural, type Text, text } from "../../../../core/text";
 import { healthAfter } from "../../../../features/health/failed";
 import type { Health } from "../../../../features/health/snapshot";
+import { LOOP_ADVICE } from "../../../../features/lag/causes/record-causes";
 import type { GroupLag } from "../../../../features/lag/snapshot";
 import type { LockFinding } from "../../../../features/locks/recording/snapshot";
 import type { LockStatus } from "../../../../features/locks/snapshot";
@@ -14,7 +15,7 @@ import { findInGroups, findInJobs, findInLocks, type TroubleFinding } from "../.
 import type { CommonCause } from "../../../../observer/overview/job-errors";
 import type { ConnectionOverview } from "../../../../observer/overview/snapshot";
 import { connectionLabel } from "../../../../systems/index";
-import { describeFinding, LOOP_ADVICE } from "../lag/finding-text";
+import { describeFinding } from "../lag/finding-text";
 import { headline } from "../lag/group-rows";
 import { groupName } from "../lag/kinds";
 import { hasEditableOffsets, PARTITION_ACTIONS, partitionRowId } from "../lag/partition-table";
@@ -127,7 +128,7 @@ function describeGroup(
     return { subject, sentence, button: text("Show Queue"), ...locate("queue", connection, id) };
   const fixes = listRecordFixes(group, connection);
   // The finding of a malformed record already ends with the likely cause.
-  const needsAdvice = !group.malformed && fixes?.some(({ action }) => action === "skipRecord");
+  const needsAdvice = !group.malformed && !group.cause && fixes?.some(({ action }) => action === "skipRecord");
   return {
     subject,
     sentence: needsAdvice ? joinSentences(sentence, LOOP_ADVICE) : sentence,
@@ -138,7 +139,8 @@ function describeGroup(
 }
 
 /** The buttons for the record at which a consumer keeps restarting. */
-function listRecordFixes({ sample, verdict }: GroupLag, connection: Connection): Description["fixes"] {
+function listRecordFixes({ sample, verdict, cause }: GroupLag, connection: Connection): Description["fixes"] {
+  if (cause?.clearsRecord) return [];
   const { rejoins, topic, partition } = verdict;
   if (rejoins === undefined || topic === undefined || partition === undefined || sample.type === "share") return [];
   const { open, skip } = PARTITION_ACTIONS;

@@ -72,11 +72,13 @@ describe("the cause of a lag verdict", () => {
       assert.equal(JSON.stringify(open(judged("STALLED"), record).sections).split("Open Next Record").length, 2);
   });
 
-  it("does not advise more consumers for one hot partition", () => {
-    const behind = { verdict: verdict("FALLING_BEHIND", { topic: "orders", partition: 0 }) };
-    const advise = (hot: boolean) => open(group("g", [partition({ lag: 900n }, { hot })], behind)).cause.note ?? "";
-    assert.match(advise(true), /spread the keys/);
-    assert.match(advise(false), /add more/);
+  it("is that of the group, and offers no Skip anywhere if that clears the record", () => {
+    const loop = { ...judged("STALLED"), verdict: verdict("STALLED", { rejoins: 2, topic: "orders", partition: 0 }) };
+    const cause = { id: "time-limit", text: verbatim("Too slow."), fix: verbatim("Raise it."), clearsRecord: true };
+    const details = open({ ...loop, cause });
+    assert.equal(details.cause.note, "Too slow. Raise it.");
+    assert.doesNotMatch(JSON.stringify(details), /skip/i);
+    assert.match(JSON.stringify(open(loop)), /skip/i);
   });
 
   it("folds the statistics, unless they tell of a loss", () => {

@@ -1,0 +1,40 @@
+import { shown } from "../../../core/bytes";
+import type { TopKey, TransactionOwner } from "../../../core/contract/lag";
+import { joinSentences, type Text } from "../../../core/text";
+import type { GroupFacts } from "../facts";
+import type { Timeline } from "../past/timeline";
+import type { GroupLag, LagCause, PartitionLag, VerdictState } from "../snapshot";
+
+/** What is read only to explain a verdict. */
+export interface Evidence {
+  readonly topKey?: TopKey;
+  readonly transaction?: TransactionOwner;
+}
+
+/** The input of a cause: a judged Kafka group, and what is known about it. */
+export interface CauseFacts extends Evidence {
+  readonly judged: GroupLag;
+  readonly group: GroupFacts;
+  readonly timeline: Timeline;
+  /** The partition that the verdict names. */
+  readonly worst?: PartitionLag;
+  /** Since when its records have waited without progress. */
+  readonly standingSince?: number;
+  /** True: it is reading records again. */
+  readonly isRewound: boolean;
+}
+
+export interface CauseRule extends Pick<LagCause, "id" | "clearsRecord"> {
+  /** The verdicts that it can explain. Absent: it is worth saying beside any. */
+  readonly states?: readonly VerdictState[];
+  /** Undefined without evidence. */
+  explain(facts: CauseFacts): Pick<LagCause, "text" | "fix" | "maskedText"> | undefined;
+}
+
+/** The index of the partition that a group's verdict names, or -1. */
+export const findWorstRow = ({ verdict: { topic, partition }, sample }: GroupLag): number =>
+  sample.partitions.findIndex((one) => one.partition === partition && one.topic === topic);
+
+export const formatMember = (client: string, host: string): string => `${shown(client)} (${shown(host)})`;
+
+export const formatCause = ({ text, fix }: LagCause): Text => joinSentences(text, fix);

@@ -1,0 +1,58 @@
+import { BoundedMap } from "../../../core/collections/bounded-map";
+import type { PartitionSource } from "../../../core/contract/lag";
+import type { GroupLag } from "../snapshot";
+import { type Evidence, findWorstRow } from "./cause";
+
+/** Reads that one snapshot waits for. The next snapshots make the others. */
+const MAX_READS = 6;
+const MAX_KEPT = 1_000;
+const MAX_AGE_MS = 120_000;
+
+interface Question {
+  readonly key: string;
+  ask(source: PartitionSource, signal: AbortSignal): Promise<Evidence>;
+}
+
+function findQuestion(group: GroupLag): Question | undefined {
+  const { state } = group.verdict;
+  const worst =
+    state === "TXN_BLOCKED" || state === "FALLING_BEHIND" ? group.partitions[findWorstRow(group)] : undefined;
+  if (!worst) return undefined;
+  const { topic, partition, lastStable: offset = 0n } = worst.sample;
+  const position = { topic, partition, offset };
+  if (state === "TXN_BLOCKED")
+    return {
+      key: `${topic}/${partition}@${offset}`,
+      ask: async (source, signal) => ({ transaction: await source.findTransaction(position, signal) }),
+    };
+  if (!worst.hot) return undefined;
+  return {
+    key: `${topic}/${partition}`,
+    ask: async (source, signal) => ({ topKey: await source.findTopKey(position, signal) }),
+  };
+}
+
+/** Reads and keeps the evidence that samples lack, for the groups in trouble. A read that fails is not repeated at once. */
+export class EvidenceReader {
+  private readonly kept = new BoundedMap<string, { readonly at: number; readonly evidence?: Evidence }>(MAX_KEPT);
+
+  listDue(groups: readonly GroupLag[], now: number): readonly Question[] {
+    return groups
+      .flatMap((group) => findQuestion(group) ?? [])
+      .filter(({ key }) => now - (this.kept.get(key)?.at ?? 0) > MAX_AGE_MS)
+      .slice(0, MAX_READS);
+  }
+
+  async read(questions: readonly Question[], source: PartitionSource, at: number, signal: AbortSignal): Promise<void> {
+    await Promise.allSettled(
+      questions.map(async ({ key, ask }) => {
+        this.kept.set(key, { ...this.kept.get(key), at });
+        this.kept.set(key, { at, evidence: await ask(source, signal) });
+      }),
+    );
+  }
+
+  get(group: GroupLag): Evidence {
+    return this.kept.get(findQuestion(group)?.key ?? "")?.evidence ?? {};
+  }
+}

@@ -1,0 +1,49 @@
+// Kafka does not record why a member has left. But one whose handler is too slow leaves just after its time limit, counted
+// from the moment at which it got its records.
+import type { HandlerLimit, PastMember } from "../../../core/contract/lag-past";
+import type { Membership } from "./membership";
+
+/** A leave is recorded after the next heartbeat and rebalance. The last automatic commit may follow the last poll. */
+const MAX_LATE_MS = 10_000;
+const MAX_EARLY_MS = 5_000;
+/** For a short limit, these shares of it apply instead. */
+const MAX_LATE_SHARE = 0.5;
+const MAX_EARLY_SHARE = 0.1;
+
+export interface Drop {
+  readonly at: number;
+  readonly member: PastMember;
+  readonly limit: HandlerLimit;
+}
+
+/**
+ * The latest leaves of members, back to one that no limit explains; oldest first. The list starts anew when a member with
+ * another limit joins.
+ * @param since when work began to wait without progress
+ */
+export function listDrops({ changes }: Membership, since: number, until: number): readonly Drop[] {
+  const joins = new Map<string, { readonly at: number; readonly member: PastMember }>();
+  let drops: Drop[] = [];
+  let rebalancedAt = 0;
+  for (const { at, joined, added = [], removed = [] } of changes) {
+    if (at > until) break;
+    for (const id of at > since ? removed : []) {
+      const { at: joinedAt = 0, member } = joins.get(id) ?? {};
+      const limit = member?.limit;
+      // A process that has crashed also loses its session, but by then its successor is waiting.
+      const mayHaveCrashed = limit?.kind === "session" && joined > 0;
+      const starts = [joinedAt, rebalancedAt].map((start) => Math.max(start, since));
+      if (member && limit && !mayHaveCrashed && starts.some((start) => isAtLimit(at - start, limit)))
+        drops.push({ at, member, limit });
+      else drops = [];
+    }
+    for (const member of added) joins.set(member.id, { at, member });
+    if (added.some(({ limit }) => limit?.ms !== drops.at(-1)?.limit.ms)) drops = [];
+    rebalancedAt = at;
+  }
+  return drops;
+}
+
+const isAtLimit = (elapsed: number, { ms }: HandlerLimit): boolean =>
+  elapsed >= ms - Math.min(MAX_EARLY_MS, ms * MAX_EARLY_SHARE) &&
+  elapsed <= ms + Math.min(MAX_LATE_MS, ms * MAX_LATE_SHARE);

@@ -1,0 +1,159 @@
+// @needs nothing @gate
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { inEnglish } from "../../../../src/core/text";
+import { formatCause } from "../../../../src/features/lag/causes/cause";
+import { CAUSES } from "../../../../src/features/lag/causes/causes";
+import { apiLag, maskCauses } from "../../../../src/observer/operations/lag";
+import { type Offsets, type Script, steady, toTime, World } from "../past/world";
+import { member } from "../scenario";
+
+async function explain(script: Script, second = 1_002): Promise<string> {
+  const { cause } = await new World(script, second).look();
+  return cause ? `${cause.id}: ${inEnglish(formatCause(cause))}` : "none";
+}
+
+/** From second 100 on, there is no progress, and a member stays for the first seconds of each period. */
+const looping = (stays: number, period: number, ms = 300_000, kind: "poll" | "session" = "poll"): Script => ({
+  partitions: [steady(100)],
+  members: (s) => (s < 100 ? ["m0"] : (s - 100) % period < stays ? [`m${Math.floor((s - 100) / period)}`] : []),
+  limit: () => ({ kind, ms }),
+});
+
+const slow =
+  (written: number, read: number): Offsets =>
+  (s) => [read * (s - (s % 5)), written * s + 3];
+
+/** @param shares the partitions of each member */
+const assigned = (shares: readonly number[][], partitions = shares.flat().map(() => slow(10, 4))): Script => ({
+  partitions,
+  more: { assignor: "range", members: shares.map((own, n) => member(`m${n}`, ...own)) },
+  row: (_, index) => ({ member: `m${shares.findIndex((own) => own.includes(index))}` }),
+});
+
+describe("the cause of restarts", () => {
+  it("is the time limit in every phase after the first rejoin, with one lasting stall", async () => {
+    for (let second = 502; second < 1_800; second += 70) {
+      const group = await new World(looping(303, 400), second).look();
+      const stalls = group.story?.(0).events.flatMap(({ kind, from, to }) => (kind === "stall" ? [from, to] : []));
+      assert.deepEqual(
+        [group.verdict.state, group.cause?.id, stalls],
+        ["STALLED", "time-limit", [toTime(100), undefined]],
+        `${second}`,
+      );
+    }
+    assert.match(await explain(looping(303, 400)), /max\.poll\.interval\.ms of 5 min/);
+    assert.match(await explain(looping(30, 40, 30_000, "session")), /sessionTimeout of 30 s.*heartbeat/);
+  });
+
+  it("is a bad record if members leave earlier, or their successors wait for the session to end", async () => {
+    for (const script of [looping(2, 10), looping(30, 30, 30_000, "session")])
+      assert.match(await explain(script), /^bad-record/);
+  });
+
+  it("is not given for a member that stays away, after the limit was raised, or without the server's past", async () => {
+    const raised: Script = {
+      ...looping(303, 400),
+      limit: (id) => ({ kind: "poll", ms: id === "m2" ? 900_000 : 300_000 }),
+    };
+    for (const script of [looping(303, 5_000), raised, { ...looping(303, 400), isDenied: true }])
+      assert.equal(await explain(script), "none");
+  });
+});
+
+describe("the cause of a growing lag", () => {
+  const hot = (count: number): Script => ({
+    ...assigned([[0], [1], [2]], [steady(), slow(100, 40), steady()]),
+    source: { findTopKey: async () => ({ key: "ann@example.org", count, sampled: 200 }) },
+  });
+  const cases: [string, Script, RegExp][] = [
+    [
+      "idle members",
+      assigned([[0], [1], [], [], []]),
+      /^too-few-partitions: 3 of 5 members have no partition.*will not help/,
+    ],
+    ["one member for each partition", assigned([[0], [1]]), /^too-few-partitions: .*will not help/],
+    [
+      "one member that could handle two of six partitions",
+      assigned([[0, 1, 2, 3, 4, 5]]),
+      /^too-few-members: .*about 3 members/,
+    ],
+    [
+      "one member that could not handle one partition",
+      assigned([[0, 1]]),
+      /^too-few-members: .*Even one member for each/,
+    ],
+    ["an uneven assignment", assigned([[0, 1, 2], []]), /^uneven-assignment: .*3 partitions, and another 0/],
+    ["one frequent key", hot(184), /^hot-key: 184 of 200 .* orders\/1 .*ann@example/],
+    ["many keys in a hot partition", hot(9), /^hot-partition/],
+    [
+      "members that come and go",
+      { ...looping(20, 20), partitions: [slow(10, 4)] },
+      /^unstable-members: .*30 times.*10\.0\.0\.1/,
+    ],
+    [
+      "one slow member beside one that keeps up",
+      assigned(
+        [
+          [0, 1],
+          [2, 3],
+        ],
+        [slow(10, 4), slow(10, 4), steady(), steady()],
+      ),
+      /^none/,
+    ],
+    ["idle members in a group that keeps up", assigned([[0], [], []], [steady()]), /^none/],
+  ];
+  for (const [title, script, expected] of cases)
+    it(`fits ${title}`, async () => assert.match(await explain(script), expected));
+
+  it("has no key under a mask", async () => {
+    const snapshot = { takenAt: 0, groups: [await new World(hot(184), 1_002).look()], missing: [] };
+    const { groups } = apiLag(snapshot);
+    assert.match(JSON.stringify(groups), /ann@/);
+    assert.match(JSON.stringify(maskCauses(groups, snapshot, inEnglish)), /^(?!.*ann@).*have the same key/);
+  });
+});
+
+describe("other causes", () => {
+  it("name the member for which a rebalance waits", async () => {
+    const more = { phase: "rebalancing", members: [member("a"), member("new")] } as const;
+    assert.match(
+      await explain({ partitions: [steady(600)], more }),
+      /^rebalance-waits: The rebalance waits for a \(10/,
+    );
+  });
+
+  it("name different subscriptions only where the assignor ignores them", async () => {
+    const play = (assignor: string, other: string) => {
+      const members = [
+        { ...member("a", 0), subscribed: ["orders"] },
+        { ...member("b"), subscribed: [other] },
+      ];
+      return explain({ partitions: [steady()], more: { assignor, members } });
+    };
+    assert.match(await play("RoundRobinAssigner", "mail"), /a subscribes to orders, and b to mail.*own group ID/);
+    assert.deepEqual([await play("range", "mail"), await play("RoundRobinAssigner", "orders")], ["none", "none"]);
+  });
+
+  it("remark on members without a commit only after minutes", async () => {
+    const script = { partitions: [steady(0)], row: () => ({ committed: undefined, lag: undefined }) };
+    assert.match(await explain(script, 600), /^never-commits: .*10 min/);
+    assert.equal(await explain(script, 60), "none");
+  });
+
+  it("leave the verdict as it is if their evidence cannot be read", async () => {
+    const source = { findTransaction: () => Promise.reject(new Error("Denied")) };
+    const world = new World({ partitions: [steady(600)], openAt: 6_000n, source }, 1_002);
+    const { verdict, cause } = await world.look();
+    assert.deepEqual([verdict.state, cause, world.monitor.last?.missing], ["TXN_BLOCKED", undefined, []]);
+  });
+
+  it("are all in the manual", () => {
+    const listed = readFileSync("docs/rules/lag-causes.md", "utf8").match(/(?<=^\| `)[a-z-]+/gm);
+    assert.deepEqual(
+      listed,
+      CAUSES.map(({ id }) => id),
+    );
+  });
+});
