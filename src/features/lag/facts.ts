@@ -142,6 +142,10 @@ export function nextReadableOffset({ committed, logStart, end, lag }: PartitionS
   return logStart !== undefined && logStart > committed ? logStart : committed;
 }
 
+/** Whether the records at the commit were deleted. The lag then falls with each deletion, although nothing is read. */
+export const isBeforeLog = ({ committed, logStart = 0n }: PartitionSample): boolean =>
+  committed !== undefined && committed < logStart;
+
 /** The number of offsets in a partition without a commit; 0 for any other. */
 export const countUncommitted = ({ committed, lag, logStart, end, problem }: PartitionSample): bigint =>
   committed === undefined && lag === undefined && !problem && end !== undefined ? end - (logStart ?? end) : 0n;

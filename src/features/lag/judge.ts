@@ -2,7 +2,7 @@ import type { GroupSample, MemberSample, PartitionSample, Retention } from "../.
 import { type Conclusions, stampRows } from "./conclusions";
 import { withFailure } from "./consumer-failure";
 import { MemberProgress } from "./elsewhere";
-import { type Facts, type GroupFacts, isMemberless, knownRecord, type Limits, type Rule } from "./facts";
+import { type Facts, type GroupFacts, isBeforeLog, isMemberless, knownRecord, type Limits, type Rule } from "./facts";
 import { GroupSummary } from "./group-summary";
 import { computeRates, type GroupHistory, oldestSlotSince, partitionKey } from "./history";
 import { JudgedGroup, JudgedPartition } from "./judged";
@@ -184,10 +184,11 @@ function estimateTurns(partitions: readonly JudgedPartition[], trends: OwnerTren
   return longest;
 }
 
-function measureRates({ queue }: PartitionSample, history: GroupHistory, row: number, oldest: number): Rates {
+function measureRates(sample: PartitionSample, history: GroupHistory, row: number, oldest: number): Rates {
   const rates = computeRates(history, row, oldest);
-  // Entries that were trimmed would count as consumed.
-  return queue?.stream?.lost === undefined ? rates : { in: rates.in };
+  // Records that were deleted would count as consumed.
+  const hasLost = sample.queue?.stream?.lost !== undefined || isBeforeLog(sample);
+  return hasLost ? { in: rates.in } : rates;
 }
 
 /** For the types only: a group without partitions has a verdict of its own. */

@@ -1,6 +1,7 @@
 import type { PartitionSample, Retention } from "../../core/contract/lag";
 import {
   type GroupFacts,
+  isBeforeLog,
   isTail,
   knownRecord,
   nextReadableOffset,
@@ -51,7 +52,16 @@ export function buildPartitionHistory(
   const writtenAt = record?.timestamp ?? passedAt;
   const loss =
     (retention || start) &&
-    predictLoss({ sample, takenAt, limits, retention, writtenAt, start, in: course?.in, out: course?.out });
+    predictLoss({
+      sample,
+      takenAt,
+      limits,
+      retention,
+      writtenAt,
+      start,
+      in: course?.in,
+      out: isBeforeLog(sample) ? 0 : course?.out,
+    });
   const lagSince = knownAt(history.waitingSince, row) ?? takenAt;
   const arrival = lagSince < takenAt ? findLateArrival(history, row, sample, record, group) : undefined;
   // A marker from the future was written by a broker whose clock is ahead.

@@ -6,6 +6,7 @@ import {
   type Facts,
   type GroupFacts,
   type Inputs,
+  isBeforeLog,
   isLowerBound,
   iso,
   type Loss,
@@ -77,8 +78,7 @@ const NO_COMMIT: Rule = {
 
 const DATA_LOSS: Rule = {
   state: "DATA_LOSS",
-  holds: ({ sample: { committed, logStart } }) =>
-    committed !== undefined && logStart !== undefined && committed < logStart,
+  holds: ({ sample }) => isBeforeLog(sample),
   rule: () =>
     text(
       "The committed offset is before the log start: the records in between were deleted and can no longer be read.",
@@ -289,6 +289,7 @@ export class PartitionVerdict implements Verdict {
   get warning(): Text | undefined {
     const { loss } = this;
     if (!loss?.near) return undefined;
+    if (!loss.in) return this.named(text("Retention may delete unread records at any moment."));
     const left = duration(loss.in);
     return this.named(
       loss.by === "retention"

@@ -133,6 +133,13 @@ describe("an outage that is longer than the retention", () => {
     assert.deepEqual(listLosses(seen.at(-1)), ["loss 895"]);
   });
 
+  it("does not count the deleted records as consumed meanwhile", async () => {
+    const row = (s: number) => ({ logStart: BigInt(10 * (s - 120)), lag: 1_203n });
+    const last = (await new World({ ...outage, row }, 700).follow(30)).at(-1);
+    assert.deepEqual(last?.rates, { in: 10 });
+    assert.match(inEnglish(last.verdict.warning ?? assert.fail()), /at any moment/);
+  });
+
   it("leaves none if the records are still there, were deleted later, or none arrived", async () => {
     const idle: Offsets = (s) => steady()(s < 900 ? Math.min(s, 300) : s - 595);
     const twins: Partial<Script>[] = [

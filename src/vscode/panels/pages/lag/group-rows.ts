@@ -1,6 +1,6 @@
 import { shown } from "../../../../core/bytes";
 import type { GroupSample, LagKind } from "../../../../core/contract/lag";
-import { count, duration, joinSentences, type LocaleContext, type Text, text } from "../../../../core/text";
+import { clockTime, count, duration, joinSentences, type LocaleContext, type Text, text } from "../../../../core/text";
 import { explainDeadLetters } from "../../../../core/wording/dead-letter-text";
 import { getDeadLetters } from "../../../../features/lag/dead-letters";
 import { isMemberless } from "../../../../features/lag/facts";
@@ -97,7 +97,7 @@ export function groupRow(group: GroupLag, reader: LocaleContext, actions: readon
 export const isStoppedGroup = (group: GroupLag): boolean =>
   group.verdict.state === "STOPPED" &&
   isMemberless(group.sample.phase) &&
-  group.lag.complete &&
+  (group.lag.complete || group.lag.total !== undefined) &&
   group.sample.kind === "group";
 
 /** The verdict of a group, after its reason if that is a halted connector. */
@@ -117,10 +117,39 @@ export function headline(group: GroupLag): Text {
 function formatVerdict(group: GroupLag): Text {
   const { verdict, lag, leftLag: left = 0n } = group;
   if (isStoppedGroup(group)) {
-    const stopped = text("The group has no members; {0}.", LAG_KINDS.group.formatBacklog(lag.total ?? 0n));
+    const backlog = LAG_KINDS.group.formatBacklog(lag.total ?? 0n);
+    const stopped = text("The group has no members; {0}.", lag.complete ? backlog : text("at least {0}", backlog));
     return group.sample.failure ? joinSentences(group.sample.failure, stopped) : stopped;
   }
-  return verdict.state === "OK" && (lag.total ?? 0n) === left ? verdict.summary : verdict.text;
+  return (
+    formatWideStall(group) ?? (verdict.state === "OK" && (lag.total ?? 0n) === left ? verdict.summary : verdict.text)
+  );
+}
+
+/** A consumer that hangs stalls all its partitions, so the lag of one would understate it. */
+function formatWideStall({ verdict, partitions, sample }: GroupLag): Text | undefined {
+  if (verdict.state !== "STALLED" || verdict.rejoins !== undefined || sample.query || sample.failure) return undefined;
+  const stalled = partitions.filter((one) => one.verdict.state === "STALLED");
+  if (stalled.length < 2) return undefined;
+  const backlog = LAG_KINDS.group.formatBacklog(stalled.reduce((sum, one) => sum + (one.sample.lag ?? 0n), 0n));
+  const {
+    stalledFor = 0,
+    isLowerBound,
+    lastProgressAt,
+  } = stalled
+    .map((one) => one.verdict)
+    .reduce((one, other) => ((other.stalledFor ?? 0) > (one.stalledFor ?? 0) ? other : one));
+  const wait = isLowerBound ? text("at least {0}", duration(stalledFor)) : duration(stalledFor);
+  const sentence = text(
+    "Stuck in {0} of {1} partitions for {2}; {3}.",
+    count(stalled.length),
+    count(partitions.length),
+    wait,
+    backlog,
+  );
+  return lastProgressAt === undefined
+    ? sentence
+    : joinSentences(sentence, text("Last progress: {0}.", clockTime(lastProgressAt)));
 }
 
 const leftLag = (group: GroupLag): Text | undefined =>
@@ -133,7 +162,8 @@ const leftLag = (group: GroupLag): Text | undefined =>
  * are kept.
  */
 function etaCell({ verdict: { eta, lossIn, warning } }: GroupLag, write: TableWriter): Cell {
-  const loss = lossIn === undefined ? undefined : text("loss in {0}", duration(lossIn));
+  const loss =
+    lossIn === undefined ? undefined : lossIn ? text("loss in {0}", duration(lossIn)) : text("loss imminent");
   if (loss && warning) return write.cell(loss, { tone: "error", sort: -1, title: warning });
   return eta === undefined ? write.muted(loss ?? NONE) : write.cell(duration(eta), { sort: Math.round(eta) });
 }
