@@ -31,13 +31,11 @@ export function overviewFrame(
 ): FrameParts {
   const write = new TableWriter(reader);
   const [first, ...menu] = profile ? PROFILE_COMMANDS.map((one) => ({ ...one, label: write.say(one.label) })) : [];
-  const access = profile?.access === "edit" ? text("editable") : text("read-only");
   const waits = profile?.production && snapshot?.isPaused;
   return {
     heading: {
-      name: profile?.name ?? write.say(text("Overview")),
+      name: write.say(text("Overview")),
       icon: "dashboard",
-      badge: profile && write.say(profile.production ? text("{0} · {1}", text("production"), access) : access),
       facts: [
         ...listStates(snapshot?.connections ?? [], write),
         ...(waits

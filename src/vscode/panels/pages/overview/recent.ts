@@ -23,9 +23,9 @@ const MIN_LONGER_MS = 60_000;
 
 interface Entry {
   readonly connection: Connection;
-  readonly latest: EndedTrouble;
-  /** The number of earlier incidents of the same subject. */
-  readonly earlier: number;
+  readonly worst: EndedTrouble;
+  /** The number of other incidents of the same subject. */
+  readonly others: number;
 }
 
 type Page = readonly [action: OverviewAction, button: Text];
@@ -44,12 +44,12 @@ const PAGES: Readonly<Record<EndedTrouble["kind"], Page>> = {
 export function buildRecent(connections: readonly ConnectionOverview[], write: TableWriter): Block | undefined {
   const watched = connections.flatMap(({ recent }) => recent?.watchedSince ?? []);
   if (!watched.length) return undefined;
-  const kinds = connections.flatMap((one) => [...groupBy(listEntries(one), ({ latest }) => latest.kind).values()]);
+  const kinds = connections.flatMap((one) => [...groupBy(listEntries(one), ({ worst }) => worst.kind).values()]);
   const isAmbiguous = ({ system }: Connection) =>
     connections.filter(({ connection }) => connection.system === system).length > 1;
   const cards = kinds
     .flatMap((own) => own.slice(0, MAX_OF_KIND))
-    .sort((one, other) => other.latest.to - one.latest.to)
+    .sort((one, other) => other.worst.to - one.worst.to)
     .map((one) => writeEntry(one, isAmbiguous(one.connection), write));
   return {
     id: "recent",
@@ -62,12 +62,15 @@ export function buildRecent(connections: readonly ConnectionOverview[], write: T
   };
 }
 
-/** One for each subject, newest first. */
+/** A loss is the worst incident, although it takes no time. Of the others, the longest is. */
+const weigh = ({ rule, from, to }: EndedTrouble): number => (rule === "lag-data-loss" ? Number.MAX_VALUE : to - from);
+
+/** The worst incident of each subject, newest first. */
 function listEntries({ connection, recent }: ConnectionOverview): Entry[] {
-  const sorted = [...(recent?.ended ?? [])].sort((one, other) => other.to - one.to);
-  return [...groupBy(sorted, ({ kind, id }) => `${kind} ${id}`).values()].flatMap(([latest, ...others]) =>
-    latest ? { connection, latest, earlier: others.length } : [],
-  );
+  const sorted = (recent?.ended ?? []).toSorted((one, other) => weigh(other) - weigh(one) || other.to - one.to);
+  return [...groupBy(sorted, ({ kind, id }) => `${kind} ${id}`).values()]
+    .flatMap(([worst, ...rest]) => (worst ? { connection, worst, others: rest.length } : []))
+    .sort((one, other) => other.worst.to - one.worst.to);
 }
 
 function formatName({ kind, id, names }: EndedTrouble): string | undefined {
@@ -75,15 +78,15 @@ function formatName({ kind, id, names }: EndedTrouble): string | undefined {
   return clip(kind === "lock" ? (names[0] ?? id) : groupName({ id, kind }), MAX_NAME_LENGTH);
 }
 
-function writeEntry({ connection, latest, earlier }: Entry, namesConnection: boolean, write: TableWriter): Card {
-  const { kind, id, from, to, isSampled } = latest;
+function writeEntry({ connection, worst, others }: Entry, namesConnection: boolean, write: TableWriter): Card {
+  const { kind, id, from, to, isSampled } = worst;
   const [action, button] = PAGES[kind];
   const link = writeLink(button, locate(action, connection, kind === "server" ? undefined : id), write);
-  const name = formatName(latest);
+  const name = formatName(worst);
   const sentences = [
     // The findings about health are in the present tense.
-    kind === "health" ? text("No longer reported: {0}", latest.text) : latest.text,
-    ...(earlier ? [plural(earlier, "It had 1 earlier incident.", "It had {0} earlier incidents.")] : []),
+    kind === "health" ? text("No longer reported: {0}", worst.text) : worst.text,
+    ...(others ? [plural(others, "It had 1 other incident.", "It had {0} other incidents.")] : []),
   ];
   return {
     id: `${link.action} ${link.row}`,
@@ -104,7 +107,7 @@ function writeEntry({ connection, latest, earlier }: Entry, namesConnection: boo
 
 /** No other page lists what has ended, so it has names instead of a link. */
 function noteFurther(entries: readonly Entry[], write: TableWriter): Sentence[] {
-  const names = entries.map(({ latest }) => formatName(latest) ?? latest.id);
+  const names = entries.map(({ worst }) => formatName(worst) ?? worst.id);
   return entries.slice(0, 1).map(({ connection }) => ({
     text: write.say(
       text("{0} more in {1}: {2}", count(names.length), connectionLabel(connection), abbreviateNames(names)),

@@ -121,9 +121,19 @@ describe("the Overview", () => {
     const { cards, remarks } = show([], { recent: { ended, watchedSince: 0 } }).recent ?? {};
     assert.deepEqual(
       cards?.map(({ subject, text, buttons }) => `${subject} ${text} ${buttons?.[0]?.action}`),
-      ["d Over. It had 1 earlier incident. lag", "c Over. lag", "b Over. lag", "Kafka Over. server"],
+      ["d Over. It had 1 other incident. lag", "c Over. lag", "b Over. lag", "Kafka Over. server"],
     );
     assert.equal(remarks?.[0]?.text, "1 more in Kafka: a");
+  });
+
+  it("leads with the longest incident of a group, and not with the last", () => {
+    const base = { kind: "group", id: "a", names: [] } as const;
+    const ended = [
+      { ...base, text: verbatim("Crashed."), from: 0, to: 17 },
+      { ...base, text: verbatim("Stopped."), from: 20, to: 22 },
+    ];
+    const { cards } = show([], { recent: { ended, watchedSince: 0 } }).recent ?? {};
+    assert.equal(cards?.[0]?.text, "Crashed. It had 1 other incident.");
   });
 
   it("says since when it knows, and offers to read a past that is read only on request", () => {
