@@ -566,7 +566,7 @@ export type ApiLockName = Pick<ApiLock, "name" | "database">;
 
 /** A bug in the use of locks. Its first occurrence is described. */
 export interface ApiLockFinding {
-  /** `lock-deadlock`; in a recording also `lock-expired-in-use` or `lock-released-by-other` */
+  /** `lock-deadlock`; in a recording also `lock-expired-in-use`, `lock-released-by-other`, `lock-not-released` or `lock-unsafe` */
   readonly rule: string;
   readonly severity: "error" | "warning" | "info";
   /** one lock, or those of a cycle in its order */

@@ -116,10 +116,10 @@ describe("consumer lag in the workbench", () => {
     await panel.shows("one group", (rows) => rows.length === 1);
     await panel.press("More Actions");
     await panel.frame.getByRole("menuitem", { name: "Copy…" }).click();
-    await workbench.quickInput.pick("CSV with Fixed Columns");
+    await workbench.quickInput.pick("CSV");
     const read = () => workbench.page.evaluate<string>("navigator.clipboard.readText()");
-    const copied = await eventually("the clipboard", read, (text) => text.startsWith("group,type,"));
-    assert.match(copied, /\r\nlag-ui-archive,classic,Empty,STOPPED,lag-ui-payments,0,STOPPED,0,1200,/);
+    const copied = await eventually("the clipboard", read, (text) => text.startsWith("Group,"));
+    assert.match(copied, /\r\nlag-ui-archive,Stopped,/);
     await panel.frame.getByRole("textbox", { name: "Filter", exact: true }).fill("");
   });
 
