@@ -74,7 +74,7 @@ describe("consumer lag", () => {
       .sort();
   }
 
-  it("equals Kafka's own tool", async () => {
+  it("equals Kafka's own tool, and adds the partitions without a commit", async () => {
     const { groups, missing, takenAt } = await observer.lag(connection);
     const ours = groups
       .flatMap(({ group, partitions }) => partitions.map((partition) => ({ group, ...partition })))
@@ -82,7 +82,8 @@ describe("consumer lag", () => {
       .map(({ group, topic, partition, committed, end, lag }) =>
         [group, topic, partition, committed ?? "-", end ?? "-", lag ?? "-"].join(" "),
       );
-    assert.deepEqual(ours.sort(), await toolRows());
+    const uncommitted = [1, 2].map((partition) => `lag-host-partial ${TOPIC} ${partition} - 10 -`);
+    assert.deepEqual(ours.sort(), [...(await toolRows()), ...uncommitted].sort());
     assert.ok(ours.length >= 7);
     assert.deepEqual(missing, []);
     assert.ok(Math.abs(Date.now() - takenAt) < 600_000);
