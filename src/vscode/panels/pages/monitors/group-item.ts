@@ -14,7 +14,8 @@ export function findGroupItem(
   const { id = "", kind, query } = group?.sample ?? {};
   if (query || (kind !== "group" && kind !== "queue")) return undefined;
   const address = service.source(connection)?.groupAddress(id);
-  return address && { address, omits };
+  // Skipping would lose a good record if something else explains the stall.
+  return address && { address, omits: group?.cause?.clearsRecord ? [...omits, "skipRecord"] : omits };
 }
 
 /** Runs an edit of a group, whose commit the monitor must not take for that of a consumer, and reads the lag again. */
