@@ -47,9 +47,9 @@ describe("choosing a format", () => {
     const schemas = new WorkspaceSchemas(() => []);
     const chosen = chooseFormat(schemas);
     if (picker) picker.value = "gzip > msgpack";
-    await labels(([first]) => first === "gzip > msgpack");
+    await labels((all) => all.at(-1) === "gzip > msgpack");
     found([Uri.file("/shop/order.avsc")]);
-    assert.equal((await labels((all) => all.some((label) => label.endsWith("order.avsc"))))[0], "gzip > msgpack");
+    assert.equal((await labels((all) => all.some((label) => label.endsWith("order.avsc")))).at(-1), "gzip > msgpack");
     await commands.executeCommand("workbench.action.acceptSelectedQuickOpenItem");
     assert.equal(await chosen, "gzip > msgpack");
     schemas.dispose();

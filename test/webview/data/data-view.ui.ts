@@ -277,7 +277,7 @@ describe("the Data view", () => {
     const before = reads;
     await press("Enter");
     await panel.page.getByRole("grid", { name: "Groups" }).waitFor();
-    await press("Shift+F10", "ArrowDown", "ArrowDown", "Enter");
+    await press("Shift+F10", "ArrowDown", "Enter");
     await eventually(
       "the copy",
       async () => copied.join(),

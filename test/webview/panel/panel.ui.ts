@@ -113,7 +113,8 @@ describe("a panel", () => {
     await press("Shift+F10");
     await says(".menu", /Watch This Consumer Group/);
     await press("End");
-    await press("ArrowUp");
+    // Past the three actions of the cell, and Copy Row.
+    for (let step = 0; step < 4; step++) await press("ArrowUp");
     await press("Enter");
     assert.deepEqual(await panel.said("action"), { type: "action", action: "watch", row: "group-0" });
     await press("Escape");
