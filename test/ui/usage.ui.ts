@@ -117,7 +117,7 @@ describe("the Keys panel", () => {
 
   it("leads to the keys of a pattern that never expire, and changes the checked ones and then all", async () => {
     await panel.frame.getByRole("tab", { name: "Patterns" }).click();
-    await panel.frame.getByText("never for 300").click();
+    await panel.frame.getByText("never for 299").click();
     await workbench.page.locator(".tab.active", { hasText: "user:" }).waitFor();
     await panel.button("Delete 299 Keys…").waitFor();
     const boxes = panel.frame.locator("main .list tbody").getByRole("checkbox");

@@ -191,7 +191,7 @@ describe("tables", () => {
     assert.equal(await panel.page.getByRole("alert").textContent(), "An ID cannot be changed.");
     await find('[data-cell="group"]').dblclick();
     assert.equal(await panel.page.getByRole("alert").count(), 0);
-    await press("Shift+F10", "End", "Enter");
+    await press("Shift+F10", "End", "ArrowUp", "ArrowUp", "ArrowUp", "Enter");
     const action = { type: "action", action: "reveal", row: "a" };
     assert.deepEqual(await listActions(), [action, action, { type: "copy", rows: ["a"] }]);
   });
