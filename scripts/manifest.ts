@@ -15,10 +15,10 @@ import { SEARCH_JOB_IDS, SEARCH_JOBS } from "../src/vscode/command-kit/search-jo
 import { CONSOLE_LANGUAGE, OPEN_CONSOLE, RUN_LINES } from "../src/vscode/console/console-ids";
 import { OWN_LANGUAGES, SAVE_SETTINGS } from "../src/vscode/documents/save-settings";
 import { TRANSFERS } from "../src/vscode/transfer/transfer-rows";
-import { withAllowed } from "./allowed-table";
-import { withAliases } from "./manifest-aliases";
-import { withButtonCommands } from "./manifest-buttons";
-import { configuration, fieldWords, profileWords, ruleWords } from "./manifest-configuration";
+import { withAliases } from "./manifest/aliases";
+import { withAllowed } from "./manifest/allowed-table";
+import { withButtonCommands } from "./manifest/buttons";
+import { configuration, fieldWords, profileWords, ruleWords } from "./manifest/configuration";
 import {
   CONSOLE_COMMANDS,
   CONSOLE_CONDITIONS,
@@ -27,8 +27,8 @@ import {
   CONSOLE_SETTINGS,
   IN_CONSOLE,
   LUA_FILE_ITEM,
-} from "./manifest-console";
-import { type Entry, ID, item, rowOfSystem, SINGLE_TREE, viewId } from "./manifest-entry";
+} from "./manifest/console";
+import { type Entry, ID, item, rowOfSystem, SINGLE_TREE, viewId } from "./manifest/entry";
 import {
   FEATURE_COMMANDS,
   FEATURE_ROW_COMMANDS,
@@ -41,12 +41,12 @@ import {
   IN_PREVIEW,
   IN_SHARED_PANEL,
   SHORTCUTS,
-} from "./manifest-features";
-import { keybindings, TREE_KEYS } from "./manifest-keybindings";
-import { IN_TREE, rowActionItems } from "./manifest-rows";
-import { SCHEMA_COMMANDS, SCHEMA_FILE_ITEMS, SCHEMA_PALETTE_ITEMS } from "./manifest-schemas";
-import { submenus, withSubmenus } from "./manifest-submenus";
-import { views, walkthrough } from "./manifest-views";
+} from "./manifest/features";
+import { keybindings, TREE_KEYS } from "./manifest/keybindings";
+import { IN_TREE, rowActionItems } from "./manifest/rows";
+import { SCHEMA_COMMANDS, SCHEMA_FILE_ITEMS, SCHEMA_PALETTE_ITEMS } from "./manifest/schemas";
+import { submenus, withSubmenus } from "./manifest/submenus";
+import { views, walkthrough } from "./manifest/views";
 
 /** Commands of the palette: id → icon. Their titles are `command.<id>` of package.nls.json. */
 const COMMANDS: Readonly<Record<string, string | undefined>> = {

@@ -226,10 +226,11 @@ class ProfileCheck {
 }
 
 /** longest name in characters: it appears in titles, questions and rows */
-const LONGEST_NAME = 100;
+const MAX_NAME_LENGTH = 100;
 
 /** A name must not be able to add sentences to a question, or to reverse the text after it. */
-const isVisible = (name: string): boolean => name.trim() === shown(name.trim()) && name.trim().length <= LONGEST_NAME;
+const isVisible = (name: string): boolean =>
+  name.trim() === shown(name.trim()) && name.trim().length <= MAX_NAME_LENGTH;
 
 const invisibleName = (): Text =>
-  text("must be one line of at most {0} characters, without invisible ones", LONGEST_NAME);
+  text("must be one line of at most {0} characters, without invisible ones", MAX_NAME_LENGTH);

@@ -1,5 +1,4 @@
 import type { Address } from "../core/address";
-import { groupBy } from "../core/collections/group-by";
 import { isRecord } from "../core/collections/is-record";
 import type { Connection, Field } from "../core/contract/system";
 import { Failure } from "../core/failure";
@@ -132,7 +131,7 @@ export function flattened(names: readonly string[], raw: Readonly<Record<string,
 /** The way back; the order is that of the first field of each object. */
 export function nested<T>(flat: Readonly<Record<string, T>>): Record<string, T | Record<string, T>> {
   const fields = Object.entries(flat);
-  const groups = groupBy(
+  const groups = Map.groupBy(
     fields.filter(([name]) => name.includes(".")),
     ([name]) => parseFieldGroup(name),
   );

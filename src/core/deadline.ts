@@ -1,5 +1,5 @@
 import { setMaxListeners } from "node:events";
-import { setImmediate as nextTurn } from "node:timers/promises";
+import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import { Failure, isFailure } from "./failure";
 import { duration, type Text, text } from "./text";
 import { INCREASE_TIMEOUT } from "./wording/advice";
@@ -77,6 +77,13 @@ export function cancelled(what: Text): Failure {
 export function throwIfAborted(signal: AbortSignal): void {
   if (signal.aborted) throw abortFailure(signal, text("The operation"));
 }
+
+/**
+ * Waits for `ms`, and rejects with a `Failure` as soon as `signal` is aborted.
+ * With `ref: false`, the wait does not keep the process alive.
+ */
+export const pause = (ms: number, signal: AbortSignal, { ref = true } = {}): Promise<void> =>
+  sleep(ms, undefined, { signal, ref }).catch(() => throwIfAborted(signal));
 
 /** The current time and timers. Tests use one that they control. */
 export interface Clock {

@@ -1,5 +1,6 @@
 import { shown } from "./bytes";
 import { getOrCreate } from "./collections/group-by";
+import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "./time-units";
 
 /**
  * Text as data. The core, the systems and the features contain no translated sentences: they return a `Text`,
@@ -212,32 +213,30 @@ function renderSize(value: number | bigint, locale: string): string {
   return `${numberFormat(locale, maximumFractionDigits).format(amount)} ${UNITS[unit]}`;
 }
 
-const SECOND = 1000;
-const MINUTE = 60 * SECOND;
-const HOUR = 60 * MINUTE;
-const DAY = 24 * HOUR;
-
 /** The two largest units that matter: `3 d 4 h`, `5 min 12 s`, `850 ms`. */
 function renderDuration(ms: number, translate: Translate): string {
   if (ms < 0) return `−${renderDuration(-ms, translate)}`;
-  if (ms < SECOND) return translate("{0} ms", Math.round(ms).toString());
-  if (ms < MINUTE) return translate("{0} s", Math.floor(ms / SECOND).toString());
-  const [unit, below] = ms < HOUR ? [MINUTE, SECOND] : ms < DAY ? [HOUR, MINUTE] : [DAY, HOUR];
+  if (ms < SECOND_MS) return translate("{0} ms", Math.round(ms).toString());
+  if (ms < MINUTE_MS) return translate("{0} s", Math.floor(ms / SECOND_MS).toString());
+  const [unit, below] = ms < HOUR_MS ? [MINUTE_MS, SECOND_MS] : ms < DAY_MS ? [HOUR_MS, MINUTE_MS] : [DAY_MS, HOUR_MS];
   const whole = Math.floor(ms / unit).toString();
   const rest = Math.floor((ms % unit) / below);
   const both = [whole, rest.toString()];
-  if (unit === MINUTE) return rest ? translate("{0} min {1} s", ...both) : translate("{0} min", whole);
-  if (unit === HOUR) return rest ? translate("{0} h {1} min", ...both) : translate("{0} h", whole);
+  if (unit === MINUTE_MS) return rest ? translate("{0} min {1} s", ...both) : translate("{0} min", whole);
+  if (unit === HOUR_MS) return rest ? translate("{0} h {1} min", ...both) : translate("{0} h", whole);
   return rest ? translate("{0} d {1} h", ...both) : translate("{0} d", whole);
 }
 
 /** One rounded unit, and steps of ten seconds at the end, since each step repaints a row. */
 function renderExpiry(left: number, translate: Translate): string {
   if (left <= 0) return translate("may have expired");
-  if (left <= 90 * SECOND) return translate("TTL ≤ {0} s", `${Math.ceil(left / (10 * SECOND)) * 10}`);
+  if (left <= 90 * SECOND_MS) return translate("TTL ≤ {0} s", `${Math.ceil(left / (10 * SECOND_MS)) * 10}`);
   const round = (unit: number) => `${Math.round(left / unit)}`;
-  if (left < 100 * MINUTE) return translate("TTL {0}", translate("{0} min", round(MINUTE)));
-  return translate("TTL {0}", left < 3 * DAY ? translate("{0} h", round(HOUR)) : translate("{0} d", round(DAY)));
+  if (left < 100 * MINUTE_MS) return translate("TTL {0}", translate("{0} min", round(MINUTE_MS)));
+  return translate(
+    "TTL {0}",
+    left < 3 * DAY_MS ? translate("{0} h", round(HOUR_MS)) : translate("{0} d", round(DAY_MS)),
+  );
 }
 
 function renderTime(value: number, reader: LocaleContext): string {
@@ -264,17 +263,17 @@ function renderClock(value: number, { now, timeZone }: LocaleContext): string {
 function renderAge(value: number, reader: LocaleContext, isShort: boolean): string {
   const passed = reader.now - value;
   if (passed < 0) return renderTime(value, reader);
-  if (passed < MINUTE && !isShort) return reader.translate("just now");
-  const [unit, ms] = AGE_UNITS.find(([, min]) => passed >= min) ?? (["second", SECOND] as const);
+  if (passed < MINUTE_MS && !isShort) return reader.translate("just now");
+  const [unit, ms] = AGE_UNITS.find(([, min]) => passed >= min) ?? (["second", SECOND_MS] as const);
   const amount = Math.floor(passed / ms);
   return isShort ? unitFormat(reader.locale, unit).format(amount) : ageFormat(reader.locale).format(-amount, unit);
 }
 
 const AGE_UNITS = [
-  ["year", 365 * DAY],
-  ["day", DAY],
-  ["hour", HOUR],
-  ["minute", MINUTE],
+  ["year", 365 * DAY_MS],
+  ["day", DAY_MS],
+  ["hour", HOUR_MS],
+  ["minute", MINUTE_MS],
 ] as const;
 
 /**

@@ -1,8 +1,8 @@
 // Turns stored numbers into the `Numbers` of a column scan, in place.
 
+import { DAY_MS } from "../core/time-units";
 import type { Numbers, Values } from "./column-scan";
 
-export const DAY_MS = 86_400_000;
 /** Times from 1900 to 9999. Earlier ones may be in a legacy calendar, and later ones are written in another way. */
 const [MIN_TIME, MAX_TIME] = [-2_208_988_800_000 + DAY_MS, 253_402_300_800_000 - DAY_MS];
 /** 10^22 is the largest power of ten that a double holds exactly. */

@@ -19,10 +19,10 @@ export interface MonitorParts<S> {
 /** Two reads begin at least this many times as far apart as the first one took. */
 const REST_FACTOR = 2;
 /** shortest interval in milliseconds between two reads, whatever the settings ask for, to spare the server */
-const SHORTEST_INTERVAL = 200;
+const MIN_INTERVAL_MS = 200;
 
 /** milliseconds after which a snapshot no longer counts as the current state, unless the interval is longer */
-const OLD = 30_000;
+const MAX_SNAPSHOT_AGE_MS = 30_000;
 
 interface Waiter<S> {
   readonly resolve: (snapshot: S) => void;
@@ -81,7 +81,7 @@ export class Monitor<S> {
   get current(): S | undefined {
     const interval = this.interval();
     if (this.failure || interval === undefined || this.watchedSince === undefined) return undefined;
-    return this.endedAt >= this.watchedSince - Math.max(3 * interval, OLD) ? this.snapshot : undefined;
+    return this.endedAt >= this.watchedSince - Math.max(3 * interval, MAX_SNAPSHOT_AGE_MS) ? this.snapshot : undefined;
   }
 
   /** The duration of the last read; 0 before the first. */
@@ -284,7 +284,7 @@ export class Monitor<S> {
   protected interval(): number | undefined {
     if (this.isHeld) return undefined;
     const wanted = [...this.subscribers].filter(({ paused }) => !paused).map(({ intervalMs }) => intervalMs);
-    return wanted.length ? Math.max(SHORTEST_INTERVAL, Math.min(...wanted)) : undefined;
+    return wanted.length ? Math.max(MIN_INTERVAL_MS, Math.min(...wanted)) : undefined;
   }
 
   /** Sets the timer for the subscribers; cancels a read that nobody is waiting for any more. */

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { getEventListeners, setMaxListeners } from "node:events";
 import { stat } from "node:fs/promises";
 import { setImmediate } from "node:timers/promises";
-import { TimeSlice, withDeadline } from "../../src/core/deadline";
+import { pause, TimeSlice, timedOut, withDeadline } from "../../src/core/deadline";
 import { hasCode } from "../../src/core/failure";
 import { verbatim } from "../../src/core/text";
 
@@ -78,5 +78,21 @@ describe("TimeSlice", () => {
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5);
     await new TimeSlice().next(never);
     assert.ok(hasRun);
+  });
+});
+
+describe("pause", () => {
+  const HOUR = 3_600_000;
+
+  it("rejects with a cancellation when its signal is aborted", async () => {
+    const controller = new AbortController();
+    const waiting = pause(HOUR, controller.signal);
+    controller.abort();
+    await assert.rejects(waiting, (error) => hasCode(error, "cancelled"));
+  });
+
+  it("rejects with the failure of an outer deadline", async () => {
+    const failure = timedOut(what, 1_000);
+    await assert.rejects(pause(HOUR, AbortSignal.abort(failure)), (error) => error === failure);
   });
 });

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join, sep } from "node:path";
 import fc from "fast-check";
-import { withAllowed } from "../../scripts/allowed-table";
+import { withAllowed } from "../../scripts/manifest/allowed-table";
 import { verbatim } from "../../src/core/text";
 import { systems } from "../../src/systems/index";
 import { ALLOWED as KAFKA, LOGIN } from "../../src/systems/kafka/allowed";

@@ -1,6 +1,5 @@
 // @needs own:redis kafka hdfs @gate
 
-import { groupBy } from "../../src/core/collections/group-by";
 import { runMain } from "../cli/run-main";
 import { type OwnServer, ownServer } from "../systems/redis/own-server";
 import { assertExtends } from "./assert-extends";
@@ -37,7 +36,7 @@ for (const [program, releases, call] of [
     });
 
     for (const [release, released] of Object.entries(releases))
-      for (const [command, calls] of groupBy(Object.entries(released), ([line]) => line.split(" ")[0])) {
+      for (const [command, calls] of Map.groupBy(Object.entries(released), ([line]) => line.split(" ")[0])) {
         it(`keeps the results of ${command} from ${release}`, () =>
           assertExtends(results, Object.fromEntries(calls), "results"));
       }

@@ -1,7 +1,6 @@
 import { realpath } from "node:fs/promises";
 import { isAbsolute, relative, sep } from "node:path";
 import type { StoredWindow } from "../../connections/stored";
-import { groupBy } from "../../core/collections/group-by";
 
 /**
  * The windows that may serve an agent, in groups of equal rank, best first. A window of an unrelated folder is in
@@ -18,7 +17,7 @@ export async function rankWindows<T extends StoredWindow>(windows: readonly T[],
     }),
   );
   const related = ranked.filter(({ rank }) => rank > 0).sort((one, other) => other.rank - one.rank);
-  return [...groupBy(related, ({ rank }) => rank).values()].map((group) => group.map(({ window }) => window));
+  return [...Map.groupBy(related, ({ rank }) => rank).values()].map((group) => group.map(({ window }) => window));
 }
 
 /** Highest for the innermost folder that contains the directory; then a folder inside it; then a window without folders. */

@@ -1,6 +1,5 @@
 import type { ApiDifference } from "../../api";
 import { shown } from "../../core/bytes";
-import { groupBy } from "../../core/collections/group-by";
 import type { Channel } from "./terminal";
 
 /** Limits of a diff, unless all rows are asked for. */
@@ -26,7 +25,7 @@ export function formatDiff(
   return [
     out.paint("bold", `--- ${shown(file)}`),
     out.paint("bold", "+++ this run"),
-    ...abridge([...groupBy(differences, ({ pattern }) => pattern)], MAX_PATTERNS, "  ", ([pattern, own]) => [
+    ...abridge([...Map.groupBy(differences, ({ pattern }) => pattern)], MAX_PATTERNS, "  ", ([pattern, own]) => [
       `  ${shown(pattern)}:`,
       ...abridge(own, MAX_FACTS, "    ", formatFact),
     ]),

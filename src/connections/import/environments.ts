@@ -1,6 +1,5 @@
 // The environments that a project's files describe beside development, such as that of `.env.staging`.
 
-import { groupBy } from "../../core/collections/group-by";
 import type { Connection } from "../../core/contract/system";
 import { type Candidate, isSameAs } from "./candidate";
 import { isProductionName } from "./origin";
@@ -51,7 +50,10 @@ export function groupByEnvironment(
   picked: readonly Candidate[],
 ): ReadonlyMap<string | undefined, readonly Candidate[]> {
   const certain = picked.map(listNames).flatMap((names) => (names.length === 1 ? names : []));
-  const groups = groupBy(picked, (one) => listNames(one).find((name) => certain.includes(name)) ?? listNames(one)[0]);
+  const groups = Map.groupBy(
+    picked,
+    (one) => listNames(one).find((name) => certain.includes(name)) ?? listNames(one)[0],
+  );
   return new Map(
     [...groups].map(([name, own]) => [name, [...own, ...picked.filter((one) => name && isSharedWith(one, name))]]),
   );

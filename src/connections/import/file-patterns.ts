@@ -1,6 +1,5 @@
 // Which files of a project are read.
 import { basename, dirname, relative, sep } from "node:path";
-import { groupBy } from "../../core/collections/group-by";
 import { count, text } from "../../core/text";
 import type { Skipped } from "./scan";
 
@@ -55,7 +54,7 @@ export async function listProjectFiles(
   );
   const known = new Set([...named, ...properties]);
   // A project's own stack is near its root, and seldom one of hundreds of files in a folder.
-  const others = [...groupBy(yaml.filter((file) => !known.has(file)).sort(), dirname)]
+  const others = [...Map.groupBy(yaml.filter((file) => !known.has(file)).sort(), dirname)]
     .filter(([folder]) => !FOREIGN_FOLDER.test(relative(root, folder) + sep))
     .map(([folder, files]) => ({ files, cost: folder.split(sep).length + Math.log10(files.length) }))
     .sort((one, other) => one.cost - other.cost)

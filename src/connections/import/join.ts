@@ -1,5 +1,4 @@
 // An application names its server as a container, such as `cache:6379`, and a Compose file says where that is published.
-import { groupBy } from "../../core/collections/group-by";
 import type { FoundConnection } from "../../core/contract/found-connection";
 import type { Values } from "../../core/contract/system";
 import type { Environment } from "../profile";
@@ -24,7 +23,7 @@ export function joinContainers(
   containers: readonly Origin[],
   env: Environment,
 ): readonly Candidate[] {
-  const bySource = groupBy(candidates, ({ sources }) => sources[0]);
+  const bySource = Map.groupBy(candidates, ({ sources }) => sources[0]);
   const absorbed = new Set<Candidate>();
   const joined = candidates.map((client) => {
     const [origin] = client.sources;

@@ -4,7 +4,6 @@
 // 2. Compose files come first, from the outside in. An application gets each system from one of them.
 // 3. The settings of clients add the systems that no such stack has.
 import { sep } from "node:path";
-import { groupBy } from "../../core/collections/group-by";
 import { type Candidate, identity } from "./candidate";
 import type { Unpublished } from "./compose/unpublished";
 import { identifyServer, isLocal, localUses } from "./describe";
@@ -94,7 +93,7 @@ function outranks(main: Origin, other: Origin): boolean {
 
 function chooseContainers(mentions: readonly Mention[]): readonly Mention[] {
   const chosen: Mention[] = [];
-  const groups = groupBy(mentions, ({ candidate, origin: { container } }) =>
+  const groups = Map.groupBy(mentions, ({ candidate, origin: { container } }) =>
     [candidate.system.id, container?.stack, container?.isOptional].join(),
   );
   for (const group of groups.values()) {
@@ -103,7 +102,7 @@ function chooseContainers(mentions: readonly Mention[]): readonly Mention[] {
     );
     if (!isSecondary)
       chosen.push(
-        ...[...groupBy(group, ({ server }) => server).values()].flatMap(
+        ...[...Map.groupBy(group, ({ server }) => server).values()].flatMap(
           (same) => same.find(hasSecrets) ?? same.slice(0, 1),
         ),
       );

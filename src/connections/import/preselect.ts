@@ -1,4 +1,3 @@
-import { groupBy } from "../../core/collections/group-by";
 import type { Connection } from "../../core/contract/system";
 import { type Candidate, isSameAs } from "./candidate";
 import { identifyServer, isLocal, localUses } from "./describe";
@@ -10,7 +9,7 @@ import { identifyServer, isLocal, localUses } from "./describe";
  */
 export function preselect(candidates: readonly Candidate[], existing: readonly Connection[]): readonly Candidate[] {
   const isImported = (candidate: Candidate) => existing.some((connection) => isSameAs(candidate, connection));
-  return [...groupBy(candidates.filter(isLocal), identifyServer).values()]
+  return [...Map.groupBy(candidates.filter(isLocal), identifyServer).values()]
     .filter((variants) => !variants.some(isImported))
     .flatMap((variants) => variants.find((candidate) => candidate.isMain && !localUses(candidate).length) ?? []);
 }

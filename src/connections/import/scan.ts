@@ -1,5 +1,5 @@
 import { basename, dirname } from "node:path";
-import { getOrCreate, groupBy } from "../../core/collections/group-by";
+import { getOrCreate } from "../../core/collections/group-by";
 import type { System } from "../../core/contract/system";
 import { TimeSlice, throwIfAborted } from "../../core/deadline";
 import { isFailure } from "../../core/failure";
@@ -115,8 +115,8 @@ class Scan {
       for (const read of (await this.attempt({ file }, () => importDevContainer(file, this.context()))) ?? [])
         files.delete(read);
     }
-    for (const [importer, own] of groupBy([...files], chooseImporter)) {
-      for (const group of groupBy(own, (file) => (importer === importFile ? file : dirname(file))).values())
+    for (const [importer, own] of Map.groupBy([...files], chooseImporter)) {
+      for (const group of Map.groupBy(own, (file) => (importer === importFile ? file : dirname(file))).values())
         await this.attempt({ file: group[0] ?? "" }, () => importer(group, this.context()));
     }
     const located = this.candidates.map((one) => ({

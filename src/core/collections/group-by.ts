@@ -1,20 +1,6 @@
-/**
- * Groups items by key, in the order in which the keys first occur. `Map.groupBy` is not in Node 20, where tests run.
- */
-export function groupBy<T, K>(items: Iterable<T>, getKey: (item: T) => K): Map<K, T[]> {
-  const groups = new Map<K, T[]>();
-  for (const item of items) {
-    const key = getKey(item);
-    const group = groups.get(key);
-    if (group) group.push(item);
-    else groups.set(key, [item]);
-  }
-  return groups;
-}
-
 /** The items with the most frequent key. Of several such groups, the one that occurs first. */
 export const largestGroup = <T>(items: Iterable<T>, getKey: (item: T) => unknown): readonly T[] =>
-  [...groupBy(items, getKey).values()].sort((one, other) => other.length - one.length)[0] ?? [];
+  [...Map.groupBy(items, getKey).values()].sort((one, other) => other.length - one.length)[0] ?? [];
 
 export function countBy<T>(items: Iterable<T>, getValues: (item: T) => readonly string[]): Map<string, number> {
   const counts = new Map<string, number>();

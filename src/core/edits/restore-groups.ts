@@ -1,6 +1,6 @@
 // The differences that a restore finds, in the groups that the user reviews and can leave out.
 import { type Address, containsAddress, formatAddress, shownPath } from "../address";
-import { getOrCreate, groupBy } from "../collections/group-by";
+import { getOrCreate } from "../collections/group-by";
 import type { Text } from "../text";
 import type { Noun } from "../wording/quantity";
 
@@ -79,7 +79,7 @@ export class RestoreGroups {
 export function joinChoices(first: RestoreChoices, later: readonly RestoreChoices[]): RestoreChoices {
   const attempts = [first, ...later];
   const all = attempts.flatMap(({ chosen = [] }) => chosen);
-  const byKey = groupBy(all, ({ database, name, isExcluded }) => toKey(database, name, isExcluded));
+  const byKey = Map.groupBy(all, ({ database, name, isExcluded }) => toKey(database, name, isExcluded));
   const chosen = [...byKey.values()].flatMap((versions) => {
     const isLeftOut = versions.every((group) => group.isLeftOut);
     // Version 0.5.0 did not store the ordinary groups that it included.

@@ -1,8 +1,10 @@
 // The one parser of the fields and flags that take a time. It adds the forms that depend on the present to those of `time.ts`.
+
 import { type Text, text } from "../text";
+import { DAY_MS } from "../time-units";
 import { parseDuration } from "./duration";
 import { halfWidth } from "./punctuation";
-import { DAY_MS, offsetAt, parseTime, readTypedTime, type TimeZone } from "./time";
+import { offsetAt, parseTime, readTypedTime, type TimeZone } from "./time";
 import { TIME_EXAMPLES } from "./time-examples";
 
 export const TIME_HELP: Text = text("A time such as {0}.", TIME_EXAMPLES);

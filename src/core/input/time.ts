@@ -1,9 +1,6 @@
 import { type Text, text } from "../text";
+import { DAY_MS, MINUTE_MS, SECOND_MS } from "../time-units";
 import { halfWidth } from "./punctuation";
-
-const SECOND_MS = 1_000;
-const MINUTE_MS = 60 * SECOND_MS;
-export const DAY_MS = 24 * 60 * MINUTE_MS;
 
 /** A name that `Intl` knows; undefined is the zone of this machine. */
 export type TimeZone = string | undefined;

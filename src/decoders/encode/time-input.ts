@@ -1,5 +1,6 @@
-import { DAY_MS, readTypedTime } from "../../core/input/time";
+import { readTypedTime } from "../../core/input/time";
 import { type Text, text } from "../../core/text";
+import { DAY_MS } from "../../core/time-units";
 import { type TimeType, timeText } from "../times";
 import { requireInteger } from "./input-values";
 import type { Input } from "./json-input";

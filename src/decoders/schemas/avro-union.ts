@@ -1,4 +1,3 @@
-import { groupBy } from "../../core/collections/group-by";
 import { isRecord } from "../../core/collections/is-record";
 import { Tagged } from "../../core/values/decoded";
 import { convertAvro, type ReadAvro, withLayout } from "./avro-layout";
@@ -14,7 +13,7 @@ export interface Branch {
 
 /** Values are shown without their branch, unless another branch could produce the same text. */
 export function readUnion(branches: readonly Branch[]): ReadAvro {
-  const groups = groupBy(branches, appearance);
+  const groups = Map.groupBy(branches, appearance);
   const fractional = branches.filter(({ shownAs }) => FRACTIONAL.has(shownAs));
   const readers = branches.map((branch) => {
     const alike = groups.get(appearance(branch)) ?? [];

@@ -124,14 +124,14 @@ function map(reader: Reader, size: number): Entries {
 }
 
 /** bytes of a number that is worth its digits: writing out a million of them takes minutes */
-const NUMBER_LONGEST = 4096;
+const MAX_NUMBER_BYTES = 4096;
 
 /** https://www.iana.org/assignments/cbor-tags */
 function tagged(tag: number | bigint, value: Decoded): Decoded {
   if (tag === 0 && typeof value === "string") return value;
   if (tag === 1 && typeof value === "number" && Math.abs(value) < 1e11)
     return Number.isInteger(value) ? isoTime(value, 0) : isoTime(Math.round(value * 1e6), 6);
-  if ((tag === 2 || tag === 3) && value instanceof Uint8Array && value.length <= NUMBER_LONGEST) {
+  if ((tag === 2 || tag === 3) && value instanceof Uint8Array && value.length <= MAX_NUMBER_BYTES) {
     const number = signedInteger(Buffer.concat([Uint8Array.of(0), value]));
     return exactInteger(tag === 2 ? number : -1n - number);
   }

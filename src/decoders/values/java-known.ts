@@ -93,10 +93,10 @@ function joinUuid(high: Decoded | undefined, low: Decoded | undefined): string |
 }
 
 /** bytes of a number that is worth its digits */
-const NUMBER_LONGEST = 4096;
+const MAX_NUMBER_BYTES = 4096;
 
 function bigInteger(sign: Decoded | undefined, magnitude: Decoded | undefined): Decoded | undefined {
-  if (!(magnitude instanceof Uint8Array) || magnitude.length > NUMBER_LONGEST || !isWhole(sign)) return undefined;
+  if (!(magnitude instanceof Uint8Array) || magnitude.length > MAX_NUMBER_BYTES || !isWhole(sign)) return undefined;
   return exactInteger(BigInt(sign) * signedInteger(Buffer.concat([Uint8Array.of(0), magnitude])));
 }
 

@@ -57,12 +57,12 @@ function read(reader: Reader): Decoded {
 const latin1 = (bytes: Uint8Array): string => Buffer.from(bytes).toString("latin1");
 
 /** characters of a number at most */
-const NUMBER_LONGEST = 400;
+const MAX_NUMBER_LENGTH = 400;
 
 function upTo(reader: Reader, mark: string, expected: RegExp): string {
   const { at } = reader;
   const end = reader.bytes.indexOf(mark.charCodeAt(0), at);
-  if (end < 0 || end - at > NUMBER_LONGEST) throw reader.error(at);
+  if (end < 0 || end - at > MAX_NUMBER_LENGTH) throw reader.error(at);
   const content = latin1(reader.take(end - at));
   reader.at++;
   if (!expected.test(content)) throw reader.error(at);

@@ -1,6 +1,6 @@
 // The few items of a group that differ from the rest. Unlike a finding, an outlier is no claim that something is wrong.
 
-import { getOrCreate, groupBy, largestGroup } from "../../core/collections/group-by";
+import { getOrCreate, largestGroup } from "../../core/collections/group-by";
 import { type Text, text, verbatim } from "../../core/text";
 import { describeContrast, type FieldType, TYPE_TITLES } from "./field-types";
 import type { Field } from "./fields";
@@ -58,14 +58,14 @@ export function findOutliers(all: readonly Sample[]): Outlier[] {
     );
   return [
     ...toOutlier("", isFew(tombstones.length, all.length) ? tombstones : [], contrast(TOMBSTONE)),
-    ...[...groupBy(rareTypes, ({ type }) => type).values()].flatMap((same) =>
+    ...[...Map.groupBy(rareTypes, ({ type }) => type).values()].flatMap((same) =>
       toOutlier(
         "",
         same.map(({ name }) => ({ name })),
         describeType(same),
       ),
     ),
-    ...[...groupBy(rareForms, getForm)].flatMap(([form, same]) =>
+    ...[...Map.groupBy(rareForms, getForm)].flatMap(([form, same]) =>
       toOutlier(
         "",
         same.map((one) => ({ name: one.name, value: getPlainValue(one) })),
@@ -133,7 +133,7 @@ function getType(value = ""): FieldType {
 }
 
 function findRareTypes(path: string, entries: readonly Entry[]): Outlier[] {
-  const byType = [...groupBy(entries, ({ value }) => getType(value))];
+  const byType = [...Map.groupBy(entries, ({ value }) => getType(value))];
   const [usual, majority] = byType.reduce((one, other) => (other[1].length > one[1].length ? other : one));
   return byType
     .filter(([, same]) => isFew(same.length, entries.length))

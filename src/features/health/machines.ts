@@ -1,4 +1,3 @@
-import { groupBy } from "../../core/collections/group-by";
 import type { Finding, NodeSample } from "../../core/contract/health";
 import { count, type Text, text } from "../../core/text";
 import type { FailureUnit } from "./snapshot";
@@ -43,7 +42,7 @@ export function sharedMachineFindings(
   const fix = nodes.some(({ status }) => status === "down")
     ? text("Start the nodes that are down. If this warning remains, spread the replicas and voters over more machines.")
     : text("Put the replicas of the same data, and the voters of a quorum, on different machines.");
-  for (const [machine, own] of groupBy(running, ({ id }) => byNode.get(id))) {
+  for (const [machine, own] of Map.groupBy(running, ({ id }) => byNode.get(id))) {
     if (machine === undefined || own.length < 2) continue;
     const isNew = (what: Text): boolean => !own.some(({ id }) => nodeStops.get(id)?.has(what));
     const stopped = [...(machineStops.get(machine) ?? [])].find(isNew);

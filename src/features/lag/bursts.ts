@@ -1,5 +1,4 @@
 // Finds the short periods in which a topic got far more records than usual. It reads nothing: the groups' histories have the ends.
-import { groupBy } from "../../core/collections/group-by";
 import { at, type LagSeries } from "./series";
 import type { GroupLag } from "./snapshot";
 
@@ -26,7 +25,10 @@ export function listBursts(groups: readonly GroupLag[]): readonly Burst[] {
   const byTopic = new Map<string, readonly Burst[]>();
   for (const { sample, series } of groups) {
     if (sample.kind !== "group" || !series) continue;
-    for (const [topic, rows] of groupBy([...sample.partitions.keys()], (row) => sample.partitions[row]?.topic ?? ""))
+    for (const [topic, rows] of Map.groupBy(
+      [...sample.partitions.keys()],
+      (row) => sample.partitions[row]?.topic ?? "",
+    ))
       if (!byTopic.get(topic)?.length)
         byTopic.set(
           topic,

@@ -1,5 +1,6 @@
 import type { GroupPhase, GroupSample, MemberSample, PartitionSample } from "../../core/contract/lag";
 import { count, duration, type Figure, type Text, text } from "../../core/text";
+import { MINUTE_MS, SECOND_MS } from "../../core/time-units";
 import type { GroupHistory } from "./history";
 import { LAG_KINDS } from "./kinds";
 import type { Membership } from "./past/membership";
@@ -204,52 +205,49 @@ const NEARLY = 14 / 15;
 export const stuckTimeoutFor = (gap: number | undefined, limits: Limits): number =>
   Math.round(NEARLY * quietFor(gap, limits));
 
-const SECOND = 1_000;
-const MINUTE = 60 * SECOND;
-
 /** Thresholds of the rules, in milliseconds unless they are counts or shares. */
 export const LIMITS = {
   /** The window for rates, growth and rewound commits. Older samples say little about the present. */
-  judged: 10 * MINUTE,
+  judged: 10 * MINUTE_MS,
   /** Time of observation after which growth is judged. It covers a few automatic commits, which come every 5 s. */
-  evidence: 30 * SECOND,
+  evidence: 30 * SECOND_MS,
   /**
    * Time of observation after which even a clear difference between the rates is judged: about two refreshes of the
    * panel.
    */
-  earliest: 8 * SECOND,
+  earliest: 8 * SECOND_MS,
   /** Commits after which growth is judged: one step of a staircase has no slope. */
   commits: 2,
   /**
    * The stall timeout if the consumer's commit interval is unknown. It is Kafka's default `max.poll.interval.ms`, the
    * time that a consumer has to process what it fetched.
    */
-  stallTimeout: 5 * MINUTE,
+  stallTimeout: 5 * MINUTE_MS,
   /** If the commit interval is known, the stall timeout is ten intervals (as in Burrow), but at least this minimum. */
-  minStallTimeout: MINUTE,
+  minStallTimeout: MINUTE_MS,
   stallTimeoutInCommits: 10,
   /**
    * The cap for a consumer that commits rarely (every 10 min): three intervals, or `stallTimeout` if that is longer.
    */
   maxStallTimeoutInCommits: 3,
   /** How long a partition may have no owner between two steps of a rebalance. */
-  settle: 30 * SECOND,
+  settle: 30 * SECOND_MS,
   /** How long a dead member stays in its group: Kafka's default `session.timeout.ms`. */
-  session: 45 * SECOND,
+  session: 45 * SECOND_MS,
   /** How long a consumer may take to notice a new partition: Kafka's default `metadata.max.age.ms`. */
-  discovery: 5 * MINUTE,
+  discovery: 5 * MINUTE_MS,
   /** How long after its start a group that has lost its members again counts as restarting, not as a leftover. */
-  restart: MINUTE,
+  restart: MINUTE_MS,
   /**
    * How long a transaction may stay open before it counts as forgotten: `transaction.timeout.ms` of Java's producer.
    */
-  transaction: MINUTE,
+  transaction: MINUTE_MS,
   /** Max time between two samples from which the commit interval can still be measured. */
-  coarse: MINUTE,
+  coarse: MINUTE_MS,
   /** Loss is near when this share of the retention is left: one fifth, as klag warns at 80 %. */
   lossShare: 0.2,
   /** Loss is near when this much time is left, if only the moving log start predicts it. */
-  lossNear: 60 * MINUTE,
+  lossNear: 60 * MINUTE_MS,
 };
 export type Limits = Readonly<Record<keyof typeof LIMITS, number>>;
 

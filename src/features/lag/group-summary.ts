@@ -103,7 +103,7 @@ export class GroupSummary {
 const TIMES_MEDIAN = 4;
 const TIMES_MEAN = 2;
 /** Min partitions for one of them to stand out. */
-const FEWEST = 3;
+const MIN_PARTITIONS = 3;
 
 /**
  * The indexes of values that are much larger than the others. Compared with the median, which a few hot ones do not move
@@ -118,7 +118,7 @@ export function hotIndexes(values: Float64Array, min: number): readonly number[]
     max = Math.max(max, value);
   }
   const share = (TIMES_MEAN * sum) / known;
-  if (known < FEWEST || max < min || max < share) return [];
+  if (known < MIN_PARTITIONS || max < min || max < share) return [];
   const sorted = values.filter((value) => !Number.isNaN(value)).sort();
   const bound = Math.max(min, share, TIMES_MEDIAN * (sorted[Math.floor((known - 1) / 2)] ?? 0));
   const hot: number[] = [];

@@ -1,4 +1,3 @@
-import { groupBy } from "../../core/collections/group-by";
 import { LIMITS } from "./facts";
 import type { GroupLag, PartitionLag, VerdictState } from "./snapshot";
 
@@ -21,7 +20,7 @@ export function listHeldUp({ sample, partitions, cause }: GroupLag): readonly Pa
   const worst = HELD_UP.find((state) => held.some(({ verdict }) => verdict.state === state));
   const sorted = held.filter(({ verdict }) => verdict.state === worst).sort(oldestFirst);
   // Without members, it is not known which topics a group has left. Their records are the oldest, so each topic gets one.
-  const firsts = [...groupBy(sorted, ({ sample: { topic } }) => topic).values()].flatMap((own) => own.slice(0, 1));
+  const firsts = [...Map.groupBy(sorted, ({ sample: { topic } }) => topic).values()].flatMap((own) => own.slice(0, 1));
   return [...new Set([...firsts, ...sorted])].slice(0, MAX_RECORDS);
 }
 

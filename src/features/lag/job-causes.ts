@@ -1,7 +1,7 @@
 // Groups jobs by why they failed. Errors that differ only in numbers, IDs, addresses or quoted values have one cause.
 import { hash } from "node:crypto";
 import { clip } from "../../core/bytes";
-import { getOrCreate, groupBy } from "../../core/collections/group-by";
+import { getOrCreate } from "../../core/collections/group-by";
 import type { JobFacts } from "../../core/contract/job-queues";
 import { findRootCause } from "../../core/frameworks/stack-traces";
 import { generalizePart } from "../../core/names/name-patterns";
@@ -74,7 +74,7 @@ export const getCauseId = (job: FailedJob): string => getTemplate(job).id;
 
 /** The most common cause comes first. */
 export function countCauses(jobs: readonly FailedJob[]): readonly JobCause[] {
-  const causes = [...groupBy(jobs.map(getTemplate), ({ id }) => id)].map(([id, all]) => {
+  const causes = [...Map.groupBy(jobs.map(getTemplate), ({ id }) => id)].map(([id, all]) => {
     const shared = all[0]?.parts.map((part, at) => (all.every(({ parts }) => parts[at] === part) ? part : "…"));
     return { id, label: shared?.join("") ?? "", count: all.length };
   });

@@ -104,7 +104,7 @@ const POINTS = 2_000_000;
  * move everything.
  */
 const SLOTS = [360, 240, 160, 120, 80, 60, 40, 30, 20, 16, 12, 8] as const;
-const FEWEST = 8;
+const MIN_SLOTS = 8;
 /** Milliseconds of history that are kept if there is room. */
 const SPAN = 3_600_000;
 /** Max milliseconds between two kept samples: the rules look back 10 min and need several points there. */
@@ -112,7 +112,7 @@ const WIDEST = 37_500;
 
 /** The number of samples to keep for each partition, given the number of partitions. */
 export function slotsFor(partitions: number): number {
-  return SLOTS.find((slots) => slots * partitions <= POINTS) ?? FEWEST;
+  return SLOTS.find((slots) => slots * partitions <= POINTS) ?? MIN_SLOTS;
 }
 
 /** milliseconds between two samples that are kept; the newest is kept in any case */

@@ -1,7 +1,6 @@
 // Finds deadlocks among ZooKeeper's locks, whose queues show who holds and who waits.
 // 1. A wait counts once it has stood behind the same holder for 5 seconds. 2. The waits of sessions that already held
 // another lock are searched for cycles. 3. The locks of each cycle are read again, since a sample is not atomic.
-import { groupBy } from "../../core/collections/group-by";
 import { joinSentences, text } from "../../core/text";
 import { shownToken } from "./convention";
 import { type Contender, listContenders } from "./conventions/node-queues";
@@ -88,7 +87,7 @@ export class QueueDeadlocks {
 }
 
 function linkWaits(waits: readonly Wait[]): readonly (readonly Link[])[] {
-  const bySession = groupBy(waits, ({ session }) => session);
+  const bySession = Map.groupBy(waits, ({ session }) => session);
   const listBlocking = ({ session, created }: Hold): readonly Wait[] => {
     const own = bySession.get(session) ?? [];
     // A thread that waits requests no further lock, so an earlier wait is that of another thread.
@@ -116,7 +115,7 @@ const SERVER_CLOCK = text("The wait is shorter if the server's clock is behind."
 
 function describeCycle(cycle: readonly Link[], now: number): LockFinding {
   // Curator writes only its host's address, which several programs may have.
-  const byOwner = groupBy(cycle, ({ hold }) => hold.owner);
+  const byOwner = Map.groupBy(cycle, ({ hold }) => hold.owner);
   const nameClient = ({ owner, session }: Hold): string =>
     owner ? (byOwner.get(owner)?.length === 1 ? owner : `${owner} (${session})`) : session;
   const steps = cycle

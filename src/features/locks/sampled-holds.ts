@@ -1,7 +1,6 @@
 // Who held a lock and who waited, as far as samples show it. A span covers only the time for which it is known.
 import { shown } from "../../core/bytes";
 import { BoundedMap } from "../../core/collections/bounded-map";
-import { groupBy } from "../../core/collections/group-by";
 import { toWildcard } from "../../core/names/name-patterns";
 import { isUniqueToken } from "./conventions/plain-lock";
 import type { HoldEvent, HoldTimeline, Span } from "./recording/snapshot";
@@ -49,7 +48,7 @@ export class SampledHolds {
     return {
       from,
       until: at,
-      lanes: [...groupBy(spans, ({ client }) => client)].map(([client, own]) => ({ client, spans: own })),
+      lanes: [...Map.groupBy(spans, ({ client }) => client)].map(([client, own]) => ({ client, spans: own })),
       overlaps: [],
       events: renewals.filter((renewal) => renewal.at >= from),
       isPart,

@@ -1,9 +1,10 @@
 // The values that may pass a comparison, for servers that filter. It mirrors equality.ts and comparison.ts, and
 // test/shortcuts/mongodb-filters.ts checks that it leaves out nothing that they accept.
+
 import type { Candidates, Interval, Spellings } from "../../core/contract/constraint";
-import { DAY_MS } from "../../core/input/time";
 import { escapePattern } from "../../core/names/matcher";
 import { listIdEncodings, listWholeEncodings, splitAtUuid } from "../../core/names/stored-forms";
+import { DAY_MS } from "../../core/time-units";
 import { isNumber, normalizeNumber } from "./compare-numbers";
 import type { TimeOperand } from "./compare-times";
 

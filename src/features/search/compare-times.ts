@@ -1,6 +1,5 @@
 import type { Interval } from "../../core/contract/constraint";
 import {
-  DAY_MS,
   offsetAt,
   readTime,
   readTypedTime,
@@ -8,6 +7,7 @@ import {
   type TimeZone,
   type WrittenTime,
 } from "../../core/input/time";
+import { DAY_MS } from "../../core/time-units";
 
 /** The time that a condition names. A value without a zone is taken to be in the zone of the search. */
 export interface TimeOperand {

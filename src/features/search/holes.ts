@@ -1,7 +1,6 @@
 // A hole is a match that lies between two rows of a search, and is no row itself. It would look like a record that was
 // never written, so the panel names each reason for one, and marks its time in the chart.
 
-import { groupBy } from "../../core/collections/group-by";
 import type { SearchedRange, SearchHit, SearchStep, TimeSpan } from "../../core/contract/search";
 import { count, type Text, text } from "../../core/text";
 
@@ -75,7 +74,7 @@ const hasHitsInUnread = ({ found, unread = [] }: ReadPart, droppedUntil = ALWAYS
 /** What lies between the stored records that were searched and the new ones; undefined if they meet. */
 function explainDistance(stored: ReadPart, followed: ReadPart, hasEnd: boolean): Text | undefined {
   if (hasEnd) return AFTER_RANGE;
-  const byPartition = groupBy((stored.searched ?? []).filter(isKnown), ({ what }) => what);
+  const byPartition = Map.groupBy((stored.searched ?? []).filter(isKnown), ({ what }) => what);
   let offsets = 0n;
   for (const range of (followed.searched ?? []).filter(isKnown)) {
     const [other] = byPartition.get(range.what) ?? [];

@@ -1,4 +1,5 @@
-import { DAY_MS, MONTHS, readTime, type WrittenTime } from "../../core/input/time";
+import { MONTHS, readTime, type WrittenTime } from "../../core/input/time";
+import { DAY_MS } from "../../core/time-units";
 import type { Decoded } from "../../core/values/decoded";
 import { timeIn } from "./compare-times";
 import { writtenValue } from "./words";

@@ -67,7 +67,7 @@ export interface RunningSearchParts {
 /** hits after which a search waits until it is asked for more */
 export const PAGE = 200;
 /** Milliseconds between two polls for new records, while there are none. */
-const LOOK = 1_000;
+const IDLE_POLL_MS = 1_000;
 /** Number of polls from which the rate is computed. */
 const RATED = 10;
 
@@ -239,7 +239,7 @@ export class RunningSearch {
       this.parts.changed();
     }
     if (this.follow && !this.failure && !signal.aborted) {
-      this.cancelTimer = this.clock.after(LOOK, () => void this.run());
+      this.cancelTimer = this.clock.after(IDLE_POLL_MS, () => void this.run());
     }
   }
 

@@ -1,5 +1,5 @@
-import { groupBy } from "../../core/collections/group-by";
 import { count, duration, plural, type Text, text } from "../../core/text";
+import { MINUTE_MS } from "../../core/time-units";
 import { isProblem, RULE_LEVELS, type Severity } from "../rules/level";
 import type { TroubleFinding, TroubleState } from "./findings";
 
@@ -54,13 +54,11 @@ function formatCount(state: TroubleState, amount: number, areJobQueues: boolean)
   return (areJobQueues && JOB_COUNTS[state]?.(amount)) || STATES[state](count(amount));
 }
 
-const MINUTE = 60_000;
-
 /** "1 stalled for 17 min", if the duration of each is known. Whole minutes keep a row from changing at every read. */
 function appendAge(words: Text, findings: readonly TroubleFinding[]): Text {
   const longest = findings.reduce((max, { stalledFor = 0 }) => Math.max(max, stalledFor), 0);
-  if (longest < MINUTE || findings.some(({ stalledFor }) => !stalledFor)) return words;
-  const age = duration(longest - (longest % MINUTE));
+  if (longest < MINUTE_MS || findings.some(({ stalledFor }) => !stalledFor)) return words;
+  const age = duration(longest - (longest % MINUTE_MS));
   return findings.length > 1 ? text("{0} for up to {1}", words, age) : text("{0} for {1}", words, age);
 }
 
@@ -76,7 +74,7 @@ export function countFindings(
   const sorted = [...findings].sort(bySeverity);
   // Beside real trouble, a verdict that is still to come is not worth the space.
   const named = isProblem(sorted[0]?.severity) ? sorted.filter(({ state }) => state !== "measuring") : sorted;
-  return [...groupBy(named, ({ state }) => state)].map(([state, own]) => {
+  return [...Map.groupBy(named, ({ state }) => state)].map(([state, own]) => {
     const total = own.reduce((sum, { amount = 1 }) => sum + amount, 0);
     const counted = formatCount(state, total, areJobQueues);
     const words = own.some(({ bug }) => bug?.doubt) ? text("{0} (probable)", counted) : counted;

@@ -1,6 +1,6 @@
 // Joins the findings that were seen to end with what a server tells of its past.
 
-import { getOrCreate, groupBy } from "../../core/collections/group-by";
+import { getOrCreate } from "../../core/collections/group-by";
 import { count, joinSentences, text } from "../../core/text";
 import { listBursts } from "../lag/bursts";
 import type { LagEvent } from "../lag/past/story";
@@ -32,7 +32,7 @@ const eventsBySnapshot = new WeakMap<LagSnapshot, readonly EndedTrouble[]>();
 /** The trouble of one connection that has ended within `RECENT_MS`, without what the user has accepted. */
 export function listRecent({ seen, lag, metrics }: RecentSources, policy: FindingPolicy, now: number): EndedTrouble[] {
   const events = lag ? getOrCreate(eventsBySnapshot, lag, () => [...listEvents(lag), ...describeBursts(lag)]) : [];
-  const byGroup = groupBy(events, ({ kind, id }) => `${kind} ${id}`);
+  const byGroup = Map.groupBy(events, ({ kind, id }) => `${kind} ${id}`);
   const isTold = ({ kind, id, rule = "", from, to }: EndedTrouble) =>
     Object.values(EVENT_RULES).includes(rule) &&
     byGroup.get(`${kind} ${id}`)?.some((event) => event.from <= to && from <= event.to);

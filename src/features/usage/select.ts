@@ -1,7 +1,7 @@
 import { TimeSlice } from "../../core/deadline";
 import { matcher } from "../../core/names/matcher";
 import { Heap } from "../heap";
-import { findExpiryBucket, LONGEST_TTL, type Measure, type UsageTable } from "./usage-table";
+import { findExpiryBucket, type Measure, NO_EXPIRY_SORT_KEY, type UsageTable } from "./usage-table";
 
 export interface Selection {
   /** a part of the name, or a pattern */
@@ -32,7 +32,7 @@ export async function select(table: UsageTable, wanted: Selection, signal: Abort
   const sign = descending ? -1 : 1;
   const sortKey = (measure: Measure, index: number): number | undefined => {
     const value = table.at(measure, index);
-    return measure === "ttl" && value === -1 ? LONGEST_TTL : value;
+    return measure === "ttl" && value === -1 ? NO_EXPIRY_SORT_KEY : value;
   };
   /** less than 0: `one` comes before `other` */
   const compare = (one: number, other: number): number => {

@@ -19,7 +19,7 @@ export const findExpiryBucket = (ttl: number | undefined): number | undefined =>
   ttl === undefined ? undefined : ttl < 0 ? EXPIRY.length : EXPIRY.findIndex((max) => ttl < max);
 
 /** The sort key of a key that never expires: longer than any TTL, and unlike Infinity valid in JSON. */
-export const LONGEST_TTL = Number.MAX_VALUE;
+export const NO_EXPIRY_SORT_KEY = Number.MAX_VALUE;
 
 /**
  * Everything that was measured, in columns: a million entries take about 60 MB, and can be sorted by any measure in some

@@ -1,5 +1,5 @@
-import { setTimeout as delay } from "node:timers/promises";
 import type { Address } from "../../core/address";
+import { pause } from "../../core/deadline";
 import type { RunShapes } from "../../features/changes/baseline/run-shapes";
 import type { Observer } from "../observer";
 import { listMarkedPlaces } from "./marked-places";
@@ -18,7 +18,7 @@ export async function watchBackground(
   const options = { allowTrace: (place: Address) => observer.decideTrace(place, allowTrace) };
   const mark = await takeMark(observer, listMarkedPlaces(observer, address), options, signal);
   return async () => {
-    await delay(Math.max(0, mark.takenAt + ms - Date.now()), undefined, { signal });
+    await pause(Math.max(0, mark.takenAt + ms - Date.now()), signal);
     return (await mark.compare({ isBackground: true, shapes: {} }, signal)).shapes;
   };
 }

@@ -3,7 +3,7 @@
 // 3. The new values of each pattern pass through its builder, one at a time.
 
 import { type Address, containsAddress } from "../../core/address";
-import { getOrCreate, groupBy } from "../../core/collections/group-by";
+import { getOrCreate } from "../../core/collections/group-by";
 import { inSlices, TimeSlice } from "../../core/deadline";
 import { isFailure, orFailure } from "../../core/failure";
 import { FormerNames } from "../../features/changes/baseline/hidden-names";
@@ -111,7 +111,7 @@ function labelConnections(observer: Observer, places: readonly Address[]): Reado
 
 /** At most one for each connection. */
 function listRoots(compared: readonly CheckedPlace[], getSource: (address: Address) => PatternSource): RunRoot[] {
-  return [...groupBy(compared, ({ mark }) => toConnectionId(mark.address)).values()].flatMap(([first, second]) => {
+  return [...Map.groupBy(compared, ({ mark }) => toConnectionId(mark.address)).values()].flatMap(([first, second]) => {
     if (!first?.mark.root) return [];
     const { address: marked, root, nameItem } = first.mark;
     const isChroot = root.length > 0;

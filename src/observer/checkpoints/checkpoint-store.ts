@@ -3,7 +3,6 @@ import { access, mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs
 import { join } from "node:path";
 import * as v from "valibot";
 import { type Address, formatAddress } from "../../core/address";
-import { groupBy } from "../../core/collections/group-by";
 import { isRecord } from "../../core/collections/is-record";
 import { joinChoices, type RestoreChoices } from "../../core/edits/restore-groups";
 import { errorMessage, Failure } from "../../core/failure";
@@ -149,7 +148,7 @@ export class CheckpointStore {
 
   /** Deletes the undo copies of this workspace's oldest restores, unless one of them is `kept`. */
   async prune(kept: Checkpoint): Promise<void> {
-    const restores = [...groupBy(await this.listUndoCopies(), getRestoreId)];
+    const restores = [...Map.groupBy(await this.listUndoCopies(), getRestoreId)];
     for (const [id, copies] of restores.slice(MAX_RESTORES))
       if (id !== getRestoreId(kept)) for (const { folder } of copies) await this.delete(folder);
   }

@@ -1,5 +1,4 @@
 import { clip } from "../../core/bytes";
-import { groupBy } from "../../core/collections/group-by";
 import type { RestoreWarning } from "../../core/contract/restore";
 import { toWarnings } from "../../core/edits/edit-plan";
 import { type Difference, type RestoreAction, type RestoreGroup, sumCounts } from "../../core/edits/restore-groups";
@@ -128,7 +127,7 @@ const nameItems = (differences: readonly Difference[]): Text[] =>
 
 /** `3 keys, 1 document` */
 export const formatAmount = (differences: readonly Difference[]): Text =>
-  [...groupBy(differences, ({ noun }) => noun)]
+  [...Map.groupBy(differences, ({ noun }) => noun)]
     .map(([noun, own]) => quantity(sumCounts(own), noun))
     .reduce(joinWithComma);
 
@@ -136,8 +135,8 @@ export const nameGroup = ({ name }: RestoreGroup): Text => (name ? verbatim(name
 
 /** `321 keys in redis db3 (trip:*, rider:*), 49 keys in redis db0 (otp:*)`, the largest first. Keys without a prefix are named. */
 function formatLocated(differences: readonly LocatedDifference[]): Text {
-  const places = sortBySize(groupBy(differences, ({ place }) => place)).map(([place, own]) => {
-    const names = sortBySize(groupBy(own, ({ group }) => group)).flatMap(([group, members]) =>
+  const places = sortBySize(Map.groupBy(differences, ({ place }) => place)).map(([place, own]) => {
+    const names = sortBySize(Map.groupBy(own, ({ group }) => group)).flatMap(([group, members]) =>
       group.name ? verbatim(clip(group.name, MAX_NAME_LENGTH)) : nameItems(members),
     );
     const unnamed = own.filter(({ group }) => !group.name);
@@ -150,7 +149,7 @@ function formatLocated(differences: readonly LocatedDifference[]): Text {
 /** `15 keys`, or `15 keys in redis db0` where that is not obvious. */
 function formatWrites(differences: readonly LocatedDifference[]): Text {
   if (!differences.some(({ isAnywhere }) => isAnywhere)) return formatAmount(differences);
-  const places = sortBySize(groupBy(differences, ({ place }) => place));
+  const places = sortBySize(Map.groupBy(differences, ({ place }) => place));
   return abbreviate(places.map(([place, own]) => text("{0} in {1}", formatAmount(own), place)));
 }
 

@@ -1,6 +1,5 @@
 import { stat } from "node:fs/promises";
 import { type Address, formatAddress, root } from "../../core/address";
-import { groupBy } from "../../core/collections/group-by";
 import type { EditStep, RestoreSource } from "../../core/contract/edit";
 import { gapText } from "../../core/coverage";
 import { Failure, formatReason, hasCode, orFailure } from "../../core/failure";
@@ -101,7 +100,9 @@ export async function findCheckpoint(
 
 const groupByConnection = (places: readonly Address[]): readonly CheckpointPart["places"][] =>
   [
-    ...groupBy(withoutNested(places), ({ profile, connection }) => formatAddress(root(profile, connection))).values(),
+    ...Map.groupBy(withoutNested(places), ({ profile, connection }) =>
+      formatAddress(root(profile, connection)),
+    ).values(),
   ].flatMap(([first, ...rest]): CheckpointPart["places"][] => (first ? [[first, ...rest]] : []));
 
 /** Undefined if the system has no checkpoints. */

@@ -1,7 +1,6 @@
 // A stored value in the layout that the editor shows, and the way back. Formatting adds only white space, so both
 // directions work on tokens: numbers, escapes and repeated names stay as they are written.
 import { shown, utf8 } from "../../core/bytes";
-import { groupBy } from "../../core/collections/group-by";
 import type { DocumentPart } from "../../core/contract/document";
 import { Failure } from "../../core/failure";
 import { isJsonText, isValidJson, layOutJson } from "../../core/json/json-layout";
@@ -80,7 +79,7 @@ function restoreSpacing(stored: string, typed: string): string {
   const [comma, colon] = [findSpaceAfter(","), findSpaceAfter(":")];
   // Between the first and the last change, a gap is recognized by what surrounds it.
   const oldGaps = nameGaps(old).map((name, index) => ({ name, index }));
-  const unused = groupBy(oldGaps.slice(Math.max(0, head - 1), old.length - tail).reverse(), ({ name }) => name);
+  const unused = Map.groupBy(oldGaps.slice(Math.max(0, head - 1), old.length - tail).reverse(), ({ name }) => name);
   const gaps = nameGaps(now);
   const pieces = now.map((token, index) => {
     if (index === now.length - 1) return token.text + getSpaceAfter(old.length - 1);

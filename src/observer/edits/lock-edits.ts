@@ -7,8 +7,8 @@ import { knownLoss, NO_LOSS } from "../../core/edits/edit-plan";
 import { noUndo } from "../../core/edits/undo";
 import { Failure, isFailure } from "../../core/failure";
 import { parseDuration } from "../../core/input/duration";
-import { DAY_MS } from "../../core/input/time";
 import { count, duration, joinWithComma, type Text, text, verbatim } from "../../core/text";
+import { DAY_MS } from "../../core/time-units";
 import { holderText, listHolders, lockName, masterName } from "../../features/locks/labels";
 import {
   describeExtensionEffects,

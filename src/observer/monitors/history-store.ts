@@ -5,7 +5,7 @@ import { connectionKey, type SessionPool } from "../../connections/session-pool"
 import type { Address } from "../../core/address";
 import { type Clock, systemClock } from "../../core/deadline";
 import { errorMessage } from "../../core/failure";
-import { DAY_MS } from "../../core/input/time";
+import { DAY_MS } from "../../core/time-units";
 import { SharedFiles } from "./shared-files";
 
 /** The time between two writes for a connection, and so the most that a window loses if it is killed. */

@@ -1,4 +1,5 @@
-import { DAY_MS, readTime } from "../../core/input/time";
+import { readTime } from "../../core/input/time";
+import { DAY_MS } from "../../core/time-units";
 import { Decimal, type Decoded } from "../../core/values/decoded";
 import { toPlainNumber } from "../../core/values/number-format";
 import type { Table } from "../../decoders/table";

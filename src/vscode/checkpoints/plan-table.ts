@@ -1,5 +1,4 @@
 // The table of a restore's plan: a row for each group, and below it the items that differ.
-import { groupBy } from "../../core/collections/group-by";
 import { RESTORE_ACTIONS, type RestoreAction, type RestoreGroup, sumCounts } from "../../core/edits/restore-groups";
 import { matcher } from "../../core/names/matcher";
 import { count, type Text, text, verbatim } from "../../core/text";
@@ -39,7 +38,7 @@ const rank = ({ action }: LocatedDifference): number => RESTORE_ACTIONS.indexOf(
 /** Groups with deletions come first, the largest on top. Leaving one out does not move it. */
 export function listGroups(planned: PlannedRestore): readonly PlanGroup[] {
   const sorted = listDifferences(planned).toSorted((one, other) => rank(one) - rank(other) || other.count - one.count);
-  return [...groupBy(sorted, ({ group }) => group)].map(([group, differences]) => {
+  return [...Map.groupBy(sorted, ({ group }) => group)].map(([group, differences]) => {
     const place = differences[0]?.place ?? "";
     return { id: JSON.stringify([place, group.name, group.isExcluded]), group, place, differences };
   });
@@ -67,7 +66,7 @@ function selectItems(difference: LocatedDifference, matches: (name: string) => b
 
 /** `delete: 3`, `replace: 1` */
 export const formatActions = ({ differences }: PlanGroup, write: TableWriter): readonly string[] =>
-  [...groupBy(differences, ({ action }) => action)].map(([action, own]) =>
+  [...Map.groupBy(differences, ({ action }) => action)].map(([action, own]) =>
     write.say(text("{0}: {1}", ACTIONS[action].word, count(sumCounts(own)))),
   );
 

@@ -1,6 +1,5 @@
 import { commands, type Disposable, l10n, type QuickPickItem, type QuickPickOptions, window } from "vscode";
 import { type Address, connectionAddress, root } from "../../core/address";
-import { groupBy } from "../../core/collections/group-by";
 import type { Connection } from "../../core/contract/system";
 import type { Text } from "../../core/text";
 import { connectionLabel, findSystem } from "../../systems/index";
@@ -95,7 +94,7 @@ export async function pickConnection(
   const all = await listOrAddConnection(list, none);
   const rank = ({ system }: Connection) => (subjects?.[system] ? 1 : 0);
   const sorted = [...all].sort((one, other) => rank(one) - rank(other));
-  const byProfile = [...groupBy(sorted, ({ profile }) => profile.id).values()];
+  const byProfile = [...Map.groupBy(sorted, ({ profile }) => profile.id).values()];
   const nameItem = (connection: Connection) => {
     const { name, system, profile } = connection;
     const subject = name === system ? subjects?.[system] : undefined;

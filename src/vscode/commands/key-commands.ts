@@ -10,7 +10,7 @@ import { connectionOf, isRow, nameOfRow, type Row } from "../tree/rows";
 import { copyName } from "./view-commands";
 
 /**
- * The argument of a tree's keybinding (scripts/manifest-keybindings.ts): the id of the view's system, and the focused
+ * The argument of a tree's keybinding (scripts/manifest/keybindings.ts): the id of the view's system, and the focused
  * row. The arrow keys move the focus but not the selection, and `TreeView` reports only the selection. A VS Code that
  * does not resolve the row passes an object without a `type`.
  */

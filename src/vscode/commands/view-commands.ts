@@ -116,7 +116,7 @@ export function setProfileContexts({ observer, profiles, maximized }: Services):
       if (needs) void setContext(`${id}.has.${segment}`, connections.some(isSetUp));
     }
   }
-  // This comes last, so that all views appear at once. `scripts/manifest-views.ts` says why.
+  // This comes last, so that all views appear at once. `scripts/manifest/views.ts` says why.
   void setContext("hasProfiles", hasProfiles);
 }
 

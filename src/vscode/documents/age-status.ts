@@ -1,5 +1,6 @@
 import { type Disposable, l10n, window, workspace } from "vscode";
 import { age, duration, text } from "../../core/text";
+import { MINUTE_MS } from "../../core/time-units";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import { explain } from "../notifications";
@@ -10,7 +11,6 @@ import type { DocumentCache } from "./document-cache";
 import type { Following } from "./following";
 
 const TICK_MS = 5_000;
-const MINUTE_MS = 60_000;
 
 /** Shows in the status bar how old the active document is, and whether it is followed. */
 export class AgeStatus implements Disposable {

@@ -1,7 +1,6 @@
 import { EventEmitter, l10n, window, workspace } from "vscode";
 import { type Address, formatAddress } from "../../core/address";
 import { noteConnection } from "../../core/address-mapping";
-import { groupBy } from "../../core/collections/group-by";
 import type { Answers, AppliedEdit, Edit, EditOutcome, EditPlan, EditSource, PlanUndo } from "../../core/contract/edit";
 import type { Connection } from "../../core/contract/system";
 import { isRoutine, layOutPlan } from "../../core/edits/edit-plan";
@@ -437,7 +436,7 @@ export class EditRunner {
   }
 
   private refreshViews({ changed, reveal }: EditOutcome): void {
-    for (const [view, own] of groupBy(changed, (address) => this.findView(address))) view?.tree.showEdited(own);
+    for (const [view, own] of Map.groupBy(changed, (address) => this.findView(address))) view?.tree.showEdited(own);
     for (const address of changed) this.services.documents.refresh(toUri(address));
     this.edited.fire(changed);
     // A failure to reveal the new row is not a failure of the edit.

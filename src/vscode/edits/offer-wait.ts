@@ -1,6 +1,5 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { l10n } from "vscode";
-import { cancelled, throwIfAborted } from "../../core/deadline";
+import { cancelled, pause } from "../../core/deadline";
 import { StillInUse } from "../../core/edits/still-in-use";
 import { joinSentences, text, verbatim } from "../../core/text";
 import type { LongTask } from "../../observer/edits/plan-edit";
@@ -28,7 +27,7 @@ export async function offerWait<T>(error: unknown, title: string, task: LongTask
         if (!(refusal instanceof StillInUse)) throw refusal;
         progress({ text: joinSentences(refusal.wait.step, refusal.why ?? refusal.what) });
       }
-      await sleep(POLL_MS, undefined, { signal }).catch(() => throwIfAborted(signal));
+      await pause(POLL_MS, signal);
     }
   });
 }

@@ -1,6 +1,6 @@
 import { findPollStop } from "../../connections/session-pool";
 import { type Address, containsAddress } from "../../core/address";
-import { getOrCreate, groupBy } from "../../core/collections/group-by";
+import { getOrCreate } from "../../core/collections/group-by";
 import type { Connection } from "../../core/contract/system";
 import type { Clock } from "../../core/deadline";
 import { Follower } from "../../observer/live/follower";
@@ -199,7 +199,7 @@ export class LiveRows {
     // A folder would flicker with each lock that comes and goes, and its count already shows a change.
     const isItem = ({ node }: NodeRow) => !isFolder(node);
     context.badges.set([...changes.added].filter(isItem).map(rowId), "added");
-    for (const [isSum, some] of groupBy(changed.filter(isItem), ({ node }) => node.expandable))
+    for (const [isSum, some] of Map.groupBy(changed.filter(isItem), ({ node }) => node.expandable))
       context.badges.set(some.map(rowId), "changed", isSum);
     context.repaint(rows);
   }

@@ -23,14 +23,14 @@ export function figure(value: number | bigint, locale: string, compact = false):
 const HIDDEN = /[\p{Cc}\u061c\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff]/u;
 const EACH = new RegExp(HIDDEN, "gu");
 
-const LONGEST = 600;
+const MAX_LINE_LENGTH = 600;
 
 /**
  * Makes a name or value safe to show in a line: invisible characters become a symbol (`␛`) or a code point
  * (`<U+202E>`), and very long texts are truncated.
  */
 export function visibleText(text: string): string {
-  const line = text.length > LONGEST ? `${text.slice(0, LONGEST)}…` : text;
+  const line = text.length > MAX_LINE_LENGTH ? `${text.slice(0, MAX_LINE_LENGTH)}…` : text;
   return HIDDEN.test(line) ? line.replace(EACH, sign) : line;
 }
 

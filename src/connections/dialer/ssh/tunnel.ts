@@ -1,8 +1,7 @@
 import { rm } from "node:fs/promises";
 import type { Socket } from "node:net";
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Destination } from "../../../core/contract/server";
-import { cancelled } from "../../../core/deadline";
+import { cancelled, pause } from "../../../core/deadline";
 import type { Failure } from "../../../core/failure";
 import type { RouteHost } from "../route";
 import { openSocket } from "../socket";
@@ -157,6 +156,6 @@ async function untilListening(endpoint: Destination, signal: AbortSignal): Promi
   for (;;) {
     const socket = await openSocket(endpoint, signal).catch(() => undefined);
     if (socket) return void socket.destroy();
-    await sleep(POLL_MS, undefined, { signal });
+    await pause(POLL_MS, signal);
   }
 }

@@ -1,6 +1,5 @@
 // BullMQ's log of events. With `removeOnComplete` or `removeOnFail`, nothing else tells how a job ended.
 // It also has the only record of when a job was promoted or retried.
-import { groupBy } from "../../collections/group-by";
 import { toKey } from "./bull-keys";
 import type { EndedState, QueueName, RemovedJobs, StoredJob } from "./library";
 import type { JobStore, StreamEvent } from "./store";
@@ -29,7 +28,7 @@ export async function readRemovedJobs(
 ): Promise<RemovedJobs> {
   const key = toKey(queue, "events");
   const { events, isCut } = await readEvents(store, queue, since);
-  const byJob = groupBy(events, ({ fields }) => fields.get("jobId"));
+  const byJob = Map.groupBy(events, ({ fields }) => fields.get("jobId"));
   const jobs = await gather([...byJob], async ([id, own]): Promise<StoredJob[]> => {
     const find = (...names: unknown[]) => own.find(({ fields }) => names.includes(fields.get("event")));
     const [added, ended] = [find("added"), find("completed", "failed")];

@@ -1,7 +1,7 @@
 // The workers of BullMQ and Bull, which register nowhere. Only their connections show them, under names that differ
 // between versions and ports.
 
-import { groupBy, largestGroup } from "../../collections/group-by";
+import { largestGroup } from "../../collections/group-by";
 import type { JobWorker } from "../../contract/job-queues";
 import { locate, toKey } from "./bull-keys";
 import type { QueueName } from "./library";
@@ -18,7 +18,7 @@ const MAX_ACTIVE = 100;
 
 async function groupClients(store: JobStore) {
   const clients = await store.listClients();
-  return clients && groupBy(clients, ({ name }) => name.replace(/:w:.*/, ""));
+  return clients && Map.groupBy(clients, ({ name }) => name.replace(/:w:.*/, ""));
 }
 
 const runsScripts = ({ command }: RedisClient): boolean => command.startsWith("eval");
@@ -56,7 +56,7 @@ export async function listWorkers(
  * its whole pool, and a worker with a backlog has never blocked.
  */
 function selectPorts(clients: readonly RedisClient[] = [], isBlocking: (client: RedisClient) => boolean) {
-  const byWorker = groupBy(clients, ({ name, node, address }) => `${name} ${node} ${address.replace(/:\d+$/, "")}`);
+  const byWorker = Map.groupBy(clients, ({ name, node, address }) => `${name} ${node} ${address.replace(/:\d+$/, "")}`);
   return [...byWorker.values()].flatMap((own) => (own.some(isBlocking) ? own.filter(isBlocking) : own.slice(0, 1)));
 }
 

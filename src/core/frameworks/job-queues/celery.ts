@@ -1,6 +1,5 @@
 // Celery with Redis as its broker (through kombu) or as its result backend.
 
-import { groupBy } from "../../collections/group-by";
 import type { JobFigures, JobState } from "../../contract/job-queues";
 import type { Decoded } from "../../values/decoded";
 import { decodedJson } from "../../values/decoded-json";
@@ -195,7 +194,7 @@ async function readHeldJobs(store: JobStore, prefix: string) {
   const jobs = entries && (await Promise.all(entries.map((entry) => readHeldJob(store, prefix, entry))));
   return (
     jobs &&
-    groupBy(
+    Map.groupBy(
       jobs.filter((job) => job !== undefined),
       ({ queue }) => queue,
     )

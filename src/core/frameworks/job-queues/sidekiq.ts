@@ -1,6 +1,6 @@
 // Sidekiq. Its keys have common names, and a prefix only with redis-namespace.
 import { hash } from "node:crypto";
-import { countBy, groupBy } from "../../collections/group-by";
+import { countBy } from "../../collections/group-by";
 import type { JobFigures, JobState } from "../../contract/job-queues";
 import type { JobLibrary, QueueName, StoredJob } from "./library";
 import {
@@ -119,7 +119,7 @@ async function readSet(store: JobStore, key: string) {
     return isJob(job) ? { id: toJobId(job, value), queue: toText(job.queue) ?? "default", time: score * 1_000 } : [];
   });
   return {
-    byQueue: groupBy(jobs, ({ queue }) => queue),
+    byQueue: Map.groupBy(jobs, ({ queue }) => queue),
     isComplete: all !== undefined,
     lacksDue: due > MAX_SHARED_JOBS,
   };

@@ -2,8 +2,9 @@
 
 import { toDataView } from "../../../core/bytes";
 import { getOrCreate } from "../../../core/collections/group-by";
+import { DAY_MS } from "../../../core/time-units";
 import { Budget } from "../../budget";
-import { buildNumeric, DAY_MS, MAX_SCALE, toDecimals, toFloats, toTimes } from "../../column-numbers";
+import { buildNumeric, MAX_SCALE, toDecimals, toFloats, toTimes } from "../../column-numbers";
 import { BOOLEANS, NULL_SLOT, type Numbers, type TextRanges, type Values, type Vector } from "../../column-scan";
 import { Reader } from "../../reader";
 import { type AvroLayout, getPlainLayout } from "../../schemas/avro-layout";

@@ -1,4 +1,5 @@
-import { buildNumeric, DAY_MS, toTimes } from "../../column-numbers";
+import { DAY_MS } from "../../../core/time-units";
+import { buildNumeric, toTimes } from "../../column-numbers";
 import type { Values } from "../../column-scan";
 import { isoDate, isoTime } from "../../times";
 import { FIRST_ZONED_SECOND, legacyLocalTime, rebaseDay, rebaseInstant, ZoneOffsets, zoneOffset } from "../calendar";

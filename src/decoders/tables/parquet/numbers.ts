@@ -1,4 +1,5 @@
-import { DAY_MS, MAX_SCALE, toDecimals, toFloats, toTimes } from "../../column-numbers";
+import { DAY_MS } from "../../../core/time-units";
+import { MAX_SCALE, toDecimals, toFloats, toTimes } from "../../column-numbers";
 import type { Numbers } from "../../column-scan";
 import type { Int96Meaning } from "./dialect";
 import { fixedWidth } from "./encodings";

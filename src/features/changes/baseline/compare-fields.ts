@@ -1,4 +1,3 @@
-import { groupBy } from "../../../core/collections/group-by";
 import { same } from "../../../core/collections/same";
 import { findBestMatch } from "./patterns";
 import { type FieldShape, type Shape, unite, type ValueType } from "./shape";
@@ -32,7 +31,7 @@ export function compareFields(shape: Shape, seen: Shape, isWhole: boolean): read
   if (!expected || !seen.fields) return [];
   // With another total, each field that only some values have would repeat that difference.
   const comparesCounts = isWhole && VALUE_COUNTS.every((name) => same(shape.counts.get(name), seen.counts.get(name)));
-  const found = groupBy(seen.fields, ([path]) => findBestMatch(expected.keys(), path) ?? path);
+  const found = Map.groupBy(seen.fields, ([path]) => findBestMatch(expected.keys(), path) ?? path);
   const isAllowed = (wanted: FieldShape | undefined, field: FieldShape | undefined): boolean => {
     if (!field) return wanted?.presence === "optional" || !isWhole;
     if (!wanted || !field.types.every((type) => allowsValueType(wanted, type))) return false;

@@ -1,7 +1,6 @@
 // Compares the shape of a run with a baseline. A gap opens the upper end of a count, so a count differs only if it is
 // certainly outside its range, and matches only if it is certainly inside. Anything between is unknown.
 
-import { groupBy } from "../../../core/collections/group-by";
 import { type Text, text } from "../../../core/text";
 import { abbreviateNames } from "../../../core/wording/abbreviate-names";
 import type { Change } from "../change";
@@ -174,7 +173,7 @@ function compareShapes(known: Shape | undefined, earlier: Affected, seen: SeenSh
 
 /** What the groups of a run have consumed, under the names that the baseline has for them. */
 export function regroupConsumed(expected: Shape, { consumed }: Shape): ReadonlyMap<string, Range> {
-  const byName = groupBy(consumed, ([name]) => findBestMatch(expected.consumed.keys(), name) ?? name);
+  const byName = Map.groupBy(consumed, ([name]) => findBestMatch(expected.consumed.keys(), name) ?? name);
   return new Map([...byName].map(([name, parts]) => [name, parts.map(([, amount]) => amount).reduce(addRanges)]));
 }
 

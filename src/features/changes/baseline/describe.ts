@@ -1,7 +1,6 @@
 // The differences of a pattern in words, and as the lines of the baseline that would change.
 
 import { clip } from "../../../core/bytes";
-import { groupBy } from "../../../core/collections/group-by";
 import { count, duration, type Text, text, verbatim } from "../../../core/text";
 import { abbreviateNames } from "../../../core/wording/abbreviate-names";
 import { DECIMAL_TITLE, TYPE_TITLES } from "../field-types";
@@ -41,7 +40,7 @@ export function toLine(difference: Difference): DifferenceLine {
 /** Short phrases, such as "3 deleted before, none now". Fields that came or went share one. */
 export function describeDifferences(of: PatternDifferences): readonly Text[] {
   const fields = of.differences.flatMap((one) => (one.kind === "field" && !(one.expected && one.actual) ? one : []));
-  const shared = [...groupBy(fields, ({ actual }) => actual !== undefined)].map(([isNew, all]) =>
+  const shared = [...Map.groupBy(fields, ({ actual }) => actual !== undefined)].map(([isNew, all]) =>
     describeFields(
       all.map(({ name }) => name),
       isNew,

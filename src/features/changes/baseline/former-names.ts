@@ -1,4 +1,3 @@
-import { groupBy } from "../../../core/collections/group-by";
 import { uniteFields } from "./compare-fields";
 import { findBestMatch } from "./patterns";
 import { compileIgnored, type RunShapes } from "./run-shapes";
@@ -18,7 +17,7 @@ export function renameFormerNames(baseline: Baseline, run: RunShapes): Baseline 
         return name === undefined || findBestMatch([name], hidden) ? [] : [[name, hidden] as const];
       }),
     );
-    const groups = groupBy(entries, ([name]) => renamed.get(name) ?? name);
+    const groups = Map.groupBy(entries, ([name]) => renamed.get(name) ?? name);
     return new Map([...groups].map(([name, parts]) => [name, parts.map(([, value]) => value).reduce(add)]));
   };
   const patterns = names.filter(([, hidden]) => run.shapes.has(hidden));

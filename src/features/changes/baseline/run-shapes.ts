@@ -1,5 +1,4 @@
 import type { Address } from "../../../core/address";
-import { groupBy } from "../../../core/collections/group-by";
 import { textGlobber } from "../../../core/names/matcher";
 import type { Change } from "../change";
 import { findPlaceholder } from "../placeholders";
@@ -117,7 +116,7 @@ export function regroupShapes(baseline: Baseline, run: RunShapes): ReadonlyMap<s
   };
   const matches = new Map(all.map(([pattern, shape]) => [pattern, findKnown(pattern, shape)]));
   const unknown = all.filter(([pattern]) => matches.get(pattern) === undefined && !hasPlaceholder(pattern));
-  const siblings = groupBy(unknown, ([, { namedPattern, types }]) => `${namedPattern} ${types}`);
+  const siblings = Map.groupBy(unknown, ([, { namedPattern, types }]) => `${namedPattern} ${types}`);
   const findPattern = ([pattern, shape]: readonly [string, SeenShape]): string => {
     const { container, namedPattern, types } = shape;
     const match = matches.get(pattern);
@@ -128,7 +127,7 @@ export function regroupShapes(baseline: Baseline, run: RunShapes): ReadonlyMap<s
     return findBestMatch(wider, pattern) ?? pattern;
   };
   return new Map(
-    [...groupBy(all, findPattern)].map(([pattern, parts]) => [
+    [...Map.groupBy(all, findPattern)].map(([pattern, parts]) => [
       pattern,
       parts.map(([, shape]) => shape).reduce((one, other) => dropStrayZeros(addSeenShapes(one, other))),
     ]),
@@ -142,7 +141,7 @@ class Globs {
 
   constructor(shapes: Iterable<readonly [string, Shape]>) {
     const globs = [...shapes].filter(([pattern]) => pattern.includes("*"));
-    this.byHead = groupBy(globs, ([pattern]) => pattern.slice(0, pattern.indexOf("*")));
+    this.byHead = Map.groupBy(globs, ([pattern]) => pattern.slice(0, pattern.indexOf("*")));
     this.headLengths = [...new Set([...this.byHead.keys()].map(({ length }) => length))].sort(
       (one, other) => one - other,
     );

@@ -1,4 +1,4 @@
-import { getOrCreate, groupBy } from "../../../core/collections/group-by";
+import { getOrCreate } from "../../../core/collections/group-by";
 import { isConnectRecord } from "../../../core/frameworks/kafka-connect";
 import { isStreamsTopic } from "../../../core/frameworks/kafka-streams";
 import { count, type Text, text } from "../../../core/text";
@@ -56,7 +56,7 @@ export function* findDuplicateRecords(changes: readonly Change[]): Generator<voi
       yield;
       if (state.has(copies) || isSignal(copies) || isPeriodic(copies)) continue;
       if (isConnectRecord(record.key ?? "", after?.value)) continue;
-      for (const same of groupBy(copies, (copy) => copy.record.attempt).values()) {
+      for (const same of Map.groupBy(copies, (copy) => copy.record.attempt).values()) {
         repeats += same.length - 1;
         for (const copy of same.length > 1 ? same : []) items.push(copy);
       }

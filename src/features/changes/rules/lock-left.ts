@@ -1,5 +1,4 @@
 import { encodeUtf8 } from "../../../core/bytes";
-import { groupBy } from "../../../core/collections/group-by";
 import type { Entry, LockName, LockReads, LockSource, MasterSample } from "../../../core/contract/locks";
 import { isJobData, isLibraryLock } from "../../../core/frameworks/library-locks";
 import { isLockName, mentionsLockOrLease, suggestsElection, suggestsLock } from "../../../core/frameworks/lock-names";
@@ -119,7 +118,7 @@ export class LockWatch {
   listFindings(): readonly Finding[] {
     const held = this.watched.filter(({ first }) => first).map(({ change }) => change);
     const watched = duration(Math.floor(this.watchedFor / 1_000) * 1_000);
-    return [...groupBy(held, ({ name }) => toSiblingKey(name)).values()].flatMap((changes) => {
+    return [...Map.groupBy(held, ({ name }) => toSiblingKey(name)).values()].flatMap((changes) => {
       if (!hasAny(changes)) return [];
       const [{ name }] = changes;
       const sentence =

@@ -1,5 +1,5 @@
 import { countLeading } from "../../../core/collections/count-leading";
-import { getOrCreate, groupBy } from "../../../core/collections/group-by";
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { GroupSample, LagSample, PartitionSample, Position } from "../../../core/contract/lag";
 import { commitsSeldom, isThrowawayGroup, toGroupPattern } from "../../../core/frameworks/consumer-groups";
 import { generalizePart } from "../../../core/names/name-patterns";
@@ -56,7 +56,7 @@ export function listLaggards(records: NewRecords, marked: LagSample, now: readon
     // A program that generates its group's name has left this one behind in an earlier run.
     if (!hasMembers(group) && then && newPatterns.has(toPattern(group))) return [];
     const rows = group.partitions.filter(({ topic }) => records.has(topic) && !group.leftTopics?.includes(topic));
-    return [...groupBy(rows, ({ topic }) => topic)].flatMap(
+    return [...Map.groupBy(rows, ({ topic }) => topic)].flatMap(
       ([topic, own]) => judgeTopic(group, topic, own, then, records) ?? [],
     );
   });

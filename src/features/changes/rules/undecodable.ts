@@ -1,4 +1,4 @@
-import { getOrCreate, groupBy } from "../../../core/collections/group-by";
+import { getOrCreate } from "../../../core/collections/group-by";
 import { type Text, text } from "../../../core/text";
 import type { Change } from "../change";
 import type { Finding } from "../finding";
@@ -47,7 +47,7 @@ export function findUndecodable(
     const expected = usual ?? previous;
     return expected && isUnreadable(format, expected);
   });
-  const causes = groupBy(faults, ({ format }) => toCause(format));
+  const causes = Map.groupBy(faults, ({ format }) => toCause(format));
   return [...causes.values()].flatMap((own) => {
     const changes = own.map(({ change }) => change);
     const [first] = own;

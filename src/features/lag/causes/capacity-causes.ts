@@ -1,7 +1,6 @@
 // Why consumers that work fall behind. Only one member reads a partition, so more members do not always help.
 
 import { clip, shown } from "../../../core/bytes";
-import { groupBy } from "../../../core/collections/group-by";
 import { clockTime, count, plural, text } from "../../../core/text";
 import { findBursts } from "../bursts";
 import { partitionKey } from "../history";
@@ -79,7 +78,7 @@ export const HOT_PARTITION: CauseRule = {
 function listShares({ judged, group, worst, isRewound }: CauseFacts) {
   if (group.owners !== "known" || worst?.sample.member === undefined || isRewound) return undefined;
   const { topic, member } = worst.sample;
-  const byMember = groupBy(judged.partitions, ({ sample }) => sample.member);
+  const byMember = Map.groupBy(judged.partitions, ({ sample }) => sample.member);
   const shares = [...group.members.values()]
     .filter(({ subscribed }) => subscribed?.some((name) => name === topic || name.startsWith("/")) ?? true)
     .map(({ id }) => byMember.get(id) ?? []);

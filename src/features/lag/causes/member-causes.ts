@@ -1,7 +1,6 @@
 // Causes that lie in how the members join, subscribe and commit.
 
 import { shown } from "../../../core/bytes";
-import { groupBy } from "../../../core/collections/group-by";
 import { KAFKAJS_ASSIGNOR } from "../../../core/frameworks/consumer-groups";
 import { count, duration, joinSentences, text } from "../../../core/text";
 import { abbreviateNames } from "../../../core/wording/abbreviate-names";
@@ -38,7 +37,7 @@ export const DIFFERENT_SUBSCRIPTIONS: CauseRule = {
     const { assignor, phase, members = [] } = sample;
     // The assignors of other clients give each member its own topics.
     if (assignor !== KAFKAJS_ASSIGNOR || phase !== "stable") return undefined;
-    const [one, other] = groupBy(
+    const [one, other] = Map.groupBy(
       members.flatMap(({ clientId, subscribed }) => (subscribed ? { clientId, topics: subscribed.toSorted() } : [])),
       ({ topics }) => topics.join(),
     ).values();
@@ -171,7 +170,7 @@ export const UNSTABLE_MEMBERS: CauseRule = {
     const isChurn = rejoins > 2 * Math.max(...sizes) && (interrupts || isRapid);
     if (judged.verdict.state !== "FALLING_BEHIND" && !isChurn) return undefined;
     const joined = changes.flatMap(({ at, added = [] }) => (at >= since ? added : []));
-    const [[host] = [""]] = [...groupBy(joined, (member) => member.host)].sort(
+    const [[host] = [""]] = [...Map.groupBy(joined, (member) => member.host)].sort(
       ([, one], [, other]) => other.length - one.length,
     );
     return {

@@ -34,7 +34,7 @@ function commits({ group, seen }: Facts): number {
 }
 
 /** Min points for a trend. Two points always lie on a line. */
-const FEWEST_POINTS = 3;
+const MIN_TREND_POINTS = 3;
 
 /** The share, from 0 to 1, of the evidence that is needed to judge growth. */
 function evidence(facts: Facts): number {
@@ -43,7 +43,7 @@ function evidence(facts: Facts): number {
   const seen = commits(facts);
   // For a consumer that commits rarely, one commit in a long time is enough.
   const byCommits = Math.max(seen / limits.commits, seen && span / limits.stallTimeout);
-  return Math.min(1, span / limits.evidence, byCommits, points / FEWEST_POINTS);
+  return Math.min(1, span / limits.evidence, byCommits, points / MIN_TREND_POINTS);
 }
 
 /** Whether the commits show beyond doubt that the lag grows (1) or falls (-1), so that no more evidence is needed. */

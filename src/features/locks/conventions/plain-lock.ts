@@ -1,8 +1,8 @@
 import { isJobData } from "../../../core/frameworks/library-locks";
 import { isLockName, suggestsLock } from "../../../core/frameworks/lock-names";
 import { isRateCounter } from "../../../core/frameworks/rate-limiters";
-import { DAY_MS } from "../../../core/input/time";
 import { type Text, text } from "../../../core/text";
+import { DAY_MS } from "../../../core/time-units";
 import {
   type Convention,
   guess,

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../core/collections/group-by";
 import type { Entry } from "../../../core/contract/locks";
 import { text, verbatim } from "../../../core/text";
 import {
@@ -152,6 +151,6 @@ type StringEntry = Extract<Entry, { type: "string" }>;
 /** The value that the most entries have. */
 function largest(entries: readonly Entry[]): readonly [value: string, entries: readonly StringEntry[]] | undefined {
   const strings = entries.filter((entry) => entry.type === "string");
-  const groups = groupBy(strings, ({ value }) => binary(value));
+  const groups = Map.groupBy(strings, ({ value }) => binary(value));
   return [...groups].sort(([, one], [, other]) => other.length - one.length)[0];
 }

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../core/collections/group-by";
 import { count, type Text, text } from "../../../core/text";
 import { describeLength } from "./findings/findings";
 import { HoldFigures } from "./hold-figures";
@@ -29,7 +28,7 @@ export function buildTimeline(lock: RecordedLock, now: number): HoldTimeline | u
   const shown = new Set(
     [...new Set([...lost, ...rivals, ...held, ...waiting].map(({ client }) => client))].slice(0, MAX_LANES),
   );
-  const lanes = [...groupBy([...held, ...waiting], ({ client }) => client)];
+  const lanes = [...Map.groupBy([...held, ...waiting], ({ client }) => client)];
   return {
     from,
     until,

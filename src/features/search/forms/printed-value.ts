@@ -1,7 +1,9 @@
 // Compares the values of documents and typed rows with a value that was copied from a shell.
+
 import type { MatchResult, Undecided } from "../../../core/contract/search";
-import { DAY_MS, readTime } from "../../../core/input/time";
+import { readTime } from "../../../core/input/time";
 import { text } from "../../../core/text";
+import { DAY_MS } from "../../../core/time-units";
 import { type Decoded, Tagged } from "../../../core/values/decoded";
 import { isWithin, readDuration } from "../compare-durations";
 import { compareNumbers, isNumber } from "../compare-numbers";

@@ -1,8 +1,7 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Address } from "../../../core/address";
 import type { LockName } from "../../../core/contract/locks";
 import { gap, mergeGaps } from "../../../core/coverage";
-import { TimeSlice, throwIfAborted } from "../../../core/deadline";
+import { pause, TimeSlice } from "../../../core/deadline";
 import { hasCode, isFailure, orFailure } from "../../../core/failure";
 import { mayHoldLockFields } from "../../../core/frameworks/library-locks";
 import { count, text } from "../../../core/text";
@@ -57,7 +56,7 @@ async function watchLocks(
     const sample = masters[master];
     if (!sample) break;
     watch.take(sample);
-    if (!watch.isDone) await sleep(SAMPLE_INTERVAL_MS, undefined, { signal }).catch(() => throwIfAborted(signal));
+    if (!watch.isDone) await pause(SAMPLE_INTERVAL_MS, signal);
   }
   const unread = watch.problems.map((why) =>
     gap(text("Not all rules were checked: {0}", why), { count: 1, unit: "items" }),

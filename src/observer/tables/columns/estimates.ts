@@ -1,4 +1,4 @@
-import { DAY_MS } from "../../../core/input/time";
+import { DAY_MS } from "../../../core/time-units";
 import type { DecimalMark } from "../../../core/values/number-format";
 import type { TextRanges, Values } from "../../../decoders/column-scan";
 import { NEW_ARRAYS } from "../../../decoders/scratch";

@@ -1,5 +1,4 @@
 import { child } from "../../../core/address";
-import { groupBy } from "../../../core/collections/group-by";
 import type { Finding } from "../../../core/contract/health";
 import { count, plural, type Text, text } from "../../../core/text";
 import { majoritySize, namesText, withRest } from "../../kit/health";
@@ -101,7 +100,7 @@ const RAISE_FACTOR = text("Raise the replication factor to 3 with ALTER KEYSPACE
 
 /** Replaces all but the first findings of each rule with one. */
 export function capped(findings: readonly Finding[]): readonly Finding[] {
-  return [...groupBy(findings, ({ rule, severity }) => `${rule} ${severity}`).values()].flatMap((same) => {
+  return [...Map.groupBy(findings, ({ rule, severity }) => `${rule} ${severity}`).values()].flatMap((same) => {
     if (same.length === MAX_FINDINGS_PER_RULE + 1) return same;
     return withRest(same, MAX_FINDINGS_PER_RULE, (next, left) => ({
       ...next,
@@ -149,7 +148,9 @@ function splitView({ top, members, liveness: { states }, direct }: Reading): Fin
 /** A node that is down keeps its last version in the peers table. */
 function schemaDisagreement({ top, members, liveness: { states } }: Reading): Finding | undefined {
   const live = members.filter(({ id, schema }) => states.get(id) && schema !== undefined);
-  const versions = [...groupBy(live, ({ schema }) => schema).values()].sort((one, other) => other.length - one.length);
+  const versions = [...Map.groupBy(live, ({ schema }) => schema).values()].sort(
+    (one, other) => other.length - one.length,
+  );
   const others = versions.slice(1).flat();
   const [first] = others;
   if (!first) return undefined;

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../core/collections/group-by";
 import { majoritySize } from "../../kit/health";
 import type { Keyspace } from "../client/schema";
 import { isInternal } from "../client/select";
@@ -56,7 +55,7 @@ export function* computeLayout({ members, partitioner, keyspaces, user }: Topolo
 
   const parsed = own.map((keyspace) => ({ keyspace, replication: parseReplication(keyspace) }));
   const groups: KeyspaceGroup[] = [];
-  for (const same of groupBy(parsed, ({ replication }) => replication?.key).values()) {
+  for (const same of Map.groupBy(parsed, ({ replication }) => replication?.key).values()) {
     const replication = same[0]?.replication;
     if (!replication) continue;
     const names = same.map(({ keyspace }) => keyspace.name).sort();

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../core/collections/group-by";
 import type { Balance } from "../../../core/contract/health";
 import { type Text, text } from "../../../core/text";
 import { namesText } from "../../kit/health";
@@ -16,7 +15,7 @@ export function* computeOwnership({ members, layout: { main, space } }: Reading)
     yield;
   }
   const owners = members.filter(({ tokens }) => tokens.length).sort((one, other) => (one.id < other.id ? -1 : 1));
-  const parts = [...groupBy(owners, ({ datacenter }) => (main.replication.datacenters ? datacenter : ""))].filter(
+  const parts = [...Map.groupBy(owners, ({ datacenter }) => (main.replication.datacenters ? datacenter : ""))].filter(
     ([, nodes]) => nodes.some(({ id }) => owned.has(id)),
   );
   const formatTitle = (datacenter: string): Text => {

@@ -1,4 +1,4 @@
-import { getOrCreate, groupBy } from "../../../core/collections/group-by";
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { Member } from "./members";
 import type { Replication } from "./replication";
 import type { TokenSpace } from "./tokens";
@@ -94,7 +94,7 @@ function* buildWalks(
   return [...parts].map(([name, { ring: own, owners }]) => {
     if (!datacenters) return new Walk(own, Math.min(factor, owners.size), Number.POSITIVE_INFINITY);
     const local = datacenters.get(name) ?? 0;
-    return new Walk(own, Math.min(local, owners.size), local - groupBy(owners, ({ rack }) => rack).size);
+    return new Walk(own, Math.min(local, owners.size), local - Map.groupBy(owners, ({ rack }) => rack).size);
   });
 }
 

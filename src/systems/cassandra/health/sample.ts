@@ -1,4 +1,3 @@
-import { groupBy } from "../../../core/collections/group-by";
 import type { Finding, HealthSample, MissingHealth, QuorumSample, Requirement } from "../../../core/contract/health";
 import { formatReason } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
@@ -63,7 +62,7 @@ function buildRequirement(what: Text, replicas: readonly string[], needed: numbe
 
 function buildQuorums({ members }: Reading): readonly QuorumSample[] {
   const sorted = [...members].sort((one, other) => (one.id < other.id ? -1 : 1));
-  return [...groupBy(sorted, ({ datacenter }) => datacenter)]
+  return [...Map.groupBy(sorted, ({ datacenter }) => datacenter)]
     .sort(([one], [other]) => (one < other ? -1 : 1))
     .map(([name, nodes]) => ({
       name,
@@ -78,7 +77,7 @@ function listMissingParts(reading: Reading): readonly MissingHealth[] {
   const unknown = members.map(({ id }) => id).filter((id) => !liveness.states.has(id));
   // Whatever the replication is, it works while all nodes are up.
   const hides = members.every(({ id }) => liveness.states.get(id)) ? "tolerance" : "state";
-  const unplaced = [...groupBy(layout.unplaced, ({ reason }) => reason)].map(
+  const unplaced = [...Map.groupBy(layout.unplaced, ({ reason }) => reason)].map(
     ([reason, keyspaces]): MissingHealth => ({
       what: text("Replicas of {0}", namesText(keyspaces.map(({ keyspace }) => keyspace))),
       why: text("The placement of replicas by {0} is not supported.", reason),

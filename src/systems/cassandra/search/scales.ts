@@ -1,7 +1,8 @@
 // Numbers the values of each ordered key type in Cassandra's order, so that one piece of code handles all their ranges.
 // UUIDs and texts have no scale: conditions order them in another way than the server.
+
 import type { Candidates, Interval } from "../../../core/contract/constraint";
-import { DAY_MS } from "../../../core/input/time";
+import { DAY_MS } from "../../../core/time-units";
 import { Decimal } from "../../../core/values/decoded";
 import { signedInteger } from "../../../decoders/times";
 import { integerBytes } from "../client/keys";

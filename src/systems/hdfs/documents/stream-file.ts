@@ -1,6 +1,6 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import type { DocumentPart } from "../../../core/contract/document";
 import type { Range, TakeBytes } from "../../../core/contract/system";
+import { pause } from "../../../core/deadline";
 import { Failure, hasCode, orNothing } from "../../../core/failure";
 import { count, text } from "../../../core/text";
 import { eachChunk } from "../../kit/http/body";
@@ -113,7 +113,7 @@ export async function streamFile(
       const isBeyondListed = offset > 0 && offset >= listedEnd;
       if (offset > before) attempt = 1;
       if (signal.aborted || !isBroken || attempt >= MAX_ATTEMPTS || isBeyondListed) throw error;
-      await sleep(RETRY_MS * attempt, undefined, { signal }).catch(() => {});
+      await pause(RETRY_MS * attempt, signal).catch(() => {});
       await assertUnchanged(context, file);
     }
   }

@@ -1,6 +1,5 @@
 // Warns if a table or a running program depends on a path. An edit is possible without these checks.
 
-import { groupBy } from "../../../core/collections/group-by";
 import { orUnknown } from "../../../core/failure";
 import { isHidden, isStaging, SINK_LOG } from "../../../core/frameworks/hadoop-output";
 import { type Text, text } from "../../../core/text";
@@ -55,7 +54,7 @@ type Changed = Pick<Target, "path"> & Partial<Pick<Target, "status">>;
 /** The lake tables and streaming sinks that contain the paths. */
 async function findTables(context: HdfsEditContext, changed: readonly Changed[]): Promise<readonly TableRoot[]> {
   const folders = createFolders(context);
-  const byParent = groupBy(
+  const byParent = Map.groupBy(
     changed.filter(({ path }) => !path.includes(".Trash")),
     ({ path }) => pathKey(path.slice(0, -1)),
   );

@@ -1,5 +1,4 @@
 import { type Address, child } from "../../../core/address";
-import { groupBy } from "../../../core/collections/group-by";
 import type { DocumentPart } from "../../../core/contract/document";
 import type { Fact, Node, Page, PageRequest, Range } from "../../../core/contract/system";
 import { Failure, nothingAt } from "../../../core/failure";
@@ -131,7 +130,7 @@ function matchAcl(filter: string | undefined): (acl: Acl) => boolean {
 
 function listIndex(parent: Address, by: AclIndex, acls: readonly Acl[], request: PageRequest): Page {
   const matches = matchAcl(request.filter);
-  const groups = [...groupBy(acls, by === "resources" ? getResourceKey : ({ principal }) => principal)]
+  const groups = [...Map.groupBy(acls, by === "resources" ? getResourceKey : ({ principal }) => principal)]
     .filter(([, own]) => own.some(matches))
     .sort(([one], [other]) => compareNames(one, other));
   const piece = sliceNames(groups, request, ([key]) => key);

@@ -1,8 +1,8 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Address } from "../../../core/address";
 import type { Gap } from "../../../core/contract/coverage";
 import type { LogOffsets, LogTopic, TopicList } from "../../../core/contract/log-changes";
 import { gap } from "../../../core/coverage";
+import { pause } from "../../../core/deadline";
 import { Failure, formatReason, isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { addressIn, type CallContext } from "../call-context";
@@ -30,9 +30,9 @@ export async function listTopics(call: CallContext, address: Address, withOthers
   const readMarked = async (): Promise<readonly LogTopic[]> => {
     for (let attempt = 0; ; attempt++) {
       const { topics, mayRecover } = await readOffsets(call, await listMarked());
-      const pause = RETRY_PAUSES[attempt];
-      if (!mayRecover || pause === undefined) return topics;
-      await sleep(pause, undefined, { signal: cluster.signal });
+      const pauseMs = RETRY_PAUSES[attempt];
+      if (!mayRecover || pauseMs === undefined) return topics;
+      await pause(pauseMs, cluster.signal);
     }
   };
   const [topics, all] = await Promise.all([readMarked(), withOthers && topic !== undefined ? listAll() : []]);

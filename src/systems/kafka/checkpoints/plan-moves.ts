@@ -1,5 +1,4 @@
 // Decides where each group goes. Kafka keeps the records since a checkpoint, so a group must either read or skip them.
-import { groupBy } from "../../../core/collections/group-by";
 import { greater, lesser } from "../client/offsets";
 import type { Move } from "../edits/offsets/reset-plan";
 import type { SavedPartition } from "./offset-lines";
@@ -59,7 +58,7 @@ export async function planPositions(
   options: MoveOptions,
 ): Promise<readonly RestoredPosition[]> {
   const positions: RestoredPosition[] = [];
-  for (const logs of groupBy(pairs, ({ current }) => current.topic).values())
+  for (const logs of Map.groupBy(pairs, ({ current }) => current.topic).values())
     for (const group of new Set(
       logs.flatMap(({ saved, current }) => [...saved.commits.keys(), ...current.commits.keys()]),
     ))

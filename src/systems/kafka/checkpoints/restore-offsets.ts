@@ -1,5 +1,4 @@
 import { shown } from "../../../core/bytes";
-import { groupBy } from "../../../core/collections/group-by";
 import type { RestoreInput } from "../../../core/contract/restore";
 import { toWarnings } from "../../../core/edits/edit-plan";
 import { Differences, type DifferingItem } from "../../../core/edits/restore-groups";
@@ -51,7 +50,7 @@ export async function draftRestore(
   const included = planned.filter((position) => !findGroup(position).isLeftOut);
   const positions = included.filter(({ group }) => !obstacles.has(group));
   const moves = positions.filter(isMove);
-  const moved = groupBy(moves, ({ group }) => group);
+  const moved = Map.groupBy(moves, ({ group }) => group);
   const rewound = moves.filter(({ now, then }) => now !== undefined && then < now);
   const isIncluded = (topic: string) => !groups.findExcluded([addressIn(context, "topics", topic)]);
   const logs = pairs.filter(({ current }) => isIncluded(current.topic));

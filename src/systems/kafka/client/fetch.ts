@@ -1,5 +1,4 @@
-import { setTimeout as sleep } from "node:timers/promises";
-import { groupBy } from "../../../core/collections/group-by";
+import { pause } from "../../../core/deadline";
 import type { Text } from "../../../core/text";
 import { brokerName, type Cluster } from "./cluster";
 import { throttled } from "./delays";
@@ -67,9 +66,9 @@ export async function fetchLogs(
   const [first] = positions;
   for (let retry = 0; first && lacksRecords(results[0], first, limits); retry++) {
     if (retry === 1 && (await isCompactedAway(cluster, leader, first, first.offset))) break;
-    const pause = RETRY_PAUSES_MS[retry];
-    if (pause === undefined || (retry > 0 && pause > cluster.retryTime)) return results.with(0, "delayed");
-    if (pause) await sleep(pause, undefined, { signal: cluster.signal });
+    const pauseMs = RETRY_PAUSES_MS[retry];
+    if (pauseMs === undefined || (retry > 0 && pauseMs > cluster.retryTime)) return results.with(0, "delayed");
+    if (pauseMs) await pause(pauseMs, cluster.signal);
     // A smaller remote read is more likely to finish in time.
     [results[0]] = await fetchWithinQuota(cluster, leader, [first], halved(limits, 2 * retry), name);
   }
@@ -102,7 +101,7 @@ async function fetchWithinQuota(
     const { waitMs } = throttle;
     if (waitMs > 0) {
       if (waitMs > cluster.retryTime) throw throttled(brokerName(cluster, leader));
-      await sleep(waitMs, undefined, { signal: cluster.signal });
+      await pause(waitMs, cluster.signal);
     }
     const request = fetchRequest(positions, halved(limits, throttle.rejections));
     const response = await cluster.askNode(leader, "Fetch", request, 4);
@@ -128,7 +127,7 @@ function fetchRequest(
     // No fetch session.
     sessionId: 0,
     sessionEpoch: -1,
-    topics: [...groupBy(positions, ({ topic }) => topic)].map(([topic, wanted]) => ({
+    topics: [...Map.groupBy(positions, ({ topic }) => topic)].map(([topic, wanted]) => ({
       topic,
       partitions: wanted.map(({ partition, offset, bytes: own = bytes }) => ({
         partition,

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../core/collections/group-by";
 import { Failure, isFailure, orFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import type { Cluster } from "./cluster";
@@ -52,7 +51,7 @@ export async function describeGroups(
   groups: readonly Pick<GroupListing, "id" | "type">[],
 ): Promise<ReadonlyMap<string, Described>> {
   const found = new Map<string, Described>();
-  const byType = groupBy(groups, ({ type = "classic" }) => type);
+  const byType = Map.groupBy(groups, ({ type = "classic" }) => type);
   const asked = [...byType].map(async ([type, list]) => {
     const kind = KINDS.get(type);
     const ids = list.map(({ id }) => id);

@@ -1,5 +1,5 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { shown } from "../../../core/bytes";
+import { pause } from "../../../core/deadline";
 import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { compareNames } from "../../kit/paging";
@@ -95,10 +95,10 @@ async function listBrokerGroups(cluster: Cluster, id: number, until: number): Pr
     }
     const { error, listings } = response;
     if (!error) return listings;
-    const pause = PAUSES[attempt];
-    if (!isLoading(error) || pause === undefined || Date.now() + pause > until)
+    const pauseMs = PAUSES[attempt];
+    if (!isLoading(error) || pauseMs === undefined || Date.now() + pauseMs > until)
       throw responseFailure(error, brokerName(cluster, id));
-    await sleep(pause, undefined, { signal: cluster.signal });
+    await pause(pauseMs, cluster.signal);
   }
 }
 

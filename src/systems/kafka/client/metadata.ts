@@ -1,5 +1,5 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { getOrCreate } from "../../../core/collections/group-by";
+import { pause } from "../../../core/deadline";
 import { Failure, hasCode, orFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { compareNames } from "../../kit/paging";
@@ -217,15 +217,15 @@ export async function withLeader<T>(
   call: (leader: number, topic: Topic) => Promise<T>,
 ): Promise<T> {
   for (let attempt = 0; ; attempt++) {
-    const pause = PAUSES[attempt];
+    const pauseMs = PAUSES[attempt];
     try {
       const current = await needTopic(cluster, topic);
       return await call(requireLeader(current, partition), current);
     } catch (error) {
       if (error instanceof DelayFailure) throw error;
-      if (pause === undefined || cluster.signal.aborted || !hasCode(error, "unavailable")) throw error;
+      if (pauseMs === undefined || cluster.signal.aborted || !hasCode(error, "unavailable")) throw error;
     }
-    await sleep(pause, undefined, { signal: cluster.signal });
+    await pause(pauseMs, cluster.signal);
   }
 }
 

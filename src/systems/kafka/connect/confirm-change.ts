@@ -1,6 +1,6 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { shown } from "../../../core/bytes";
 import type { EditOutcome } from "../../../core/contract/edit";
+import { pause } from "../../../core/deadline";
 import { Failure, isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { SEE_CURRENT_STATE } from "../../../core/wording/advice";
@@ -52,7 +52,7 @@ export async function confirmChange(
         return { done: [text("Connect reports {0} as {1}.", name, state)], failed: [] };
       }
     }
-    await sleep(POLL_MS, undefined, { signal }).catch(() => {});
+    await pause(POLL_MS, signal).catch(() => {});
   }
   const failure = new Failure({
     code: "unavailable",

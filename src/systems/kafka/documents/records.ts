@@ -1,6 +1,5 @@
 import { isReadable, shown, utf8 } from "../../../core/bytes";
 import { chunks } from "../../../core/collections/chunks";
-import { groupBy } from "../../../core/collections/group-by";
 import type { Decoding, SchemaText } from "../../../core/contract/decoding";
 import { isFailure } from "../../../core/failure";
 import { advise, count, type Text, text } from "../../../core/text";
@@ -251,7 +250,7 @@ function formatTimes(timestamp: bigint, timestampType: string): JsonObject {
  * name.)
  */
 function formatHeaders(headers: readonly Header[], meanings: Meanings): JsonObject {
-  const named = groupBy(headers, ({ key }) => utf8(key) ?? shown(key));
+  const named = Map.groupBy(headers, ({ key }) => utf8(key) ?? shown(key));
   const fields = [...named].map(([name, list]) => {
     const values = list.map((header) => {
       const meaning = meanings.headers.get(header);

@@ -1,7 +1,7 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Address } from "../../../core/address";
 import { getOrCreate } from "../../../core/collections/group-by";
 import type { SchemaRegistry } from "../../../core/contract/decoding";
+import { pause } from "../../../core/deadline";
 import { ServerChanged } from "../../../core/edits/server-changed";
 import { CopyFailure } from "../../../core/edits/undo";
 import { Failure, type FailureCode, hasCode, isFailure } from "../../../core/failure";
@@ -315,9 +315,9 @@ export async function waitUntil(
 ): Promise<void> {
   try {
     await context.look(async (cluster) => {
-      for (const pause of PAUSES) {
+      for (const pauseMs of PAUSES) {
         if (await isVisible(cluster)) return;
-        await sleep(pause, undefined, { signal: cluster.signal });
+        await pause(pauseMs, cluster.signal);
       }
     });
   } catch (error) {

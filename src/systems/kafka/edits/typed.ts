@@ -1,12 +1,12 @@
 import { type Text, text } from "../../../core/text";
 import { isInternalName } from "../client/metadata";
 
-const LONGEST = 249;
+const MAX_NAME_LENGTH = 249;
 
 export function topicNameProblem(name: string): Text | undefined {
   if (name === "") return text("is empty");
   if (name === "." || name === "..") return text("“.” and “..” are not valid topic names");
-  if (name.length > LONGEST) return text("is longer than {0} characters", LONGEST);
+  if (name.length > MAX_NAME_LENGTH) return text("is longer than {0} characters", MAX_NAME_LENGTH);
   if (!/^[A-Za-z0-9._-]+$/.test(name)) return text("may only contain letters, digits, “.”, “_” and “-”");
   return undefined;
 }

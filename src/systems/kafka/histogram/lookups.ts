@@ -1,4 +1,3 @@
-import { groupBy } from "../../../core/collections/group-by";
 import type { Failure } from "../../../core/failure";
 import type { Cluster } from "../client/cluster";
 import { askOffsets, partitionText } from "../client/offsets";
@@ -35,7 +34,7 @@ export class Lookups {
   }
 
   async find(times: readonly number[]): Promise<void> {
-    const byLeader = groupBy(this.indexes, ({ log }) => log.leader);
+    const byLeader = Map.groupBy(this.indexes, ({ log }) => log.leader);
     const refused = new Set<TimeIndex>();
     const { failures } = await this.cluster.each(
       byLeader.keys(),

@@ -1,6 +1,5 @@
 // Checks a histogram against a few real records. ListOffsets finds the first record of a time, so a record is counted
 // at the largest timestamp up to its offset. Only the records themselves show whether that is their own.
-import { groupBy } from "../../../core/collections/group-by";
 import type { Cluster } from "../client/cluster";
 import { lesser } from "../client/offsets";
 import { PartitionLog } from "../client/records/log";
@@ -63,7 +62,7 @@ async function readSamples(
   stretches: readonly Stretch[],
   budgetMs: number,
 ): Promise<void> {
-  const unread = groupBy(
+  const unread = Map.groupBy(
     stretches.filter((stretch) => !findSample(stretch)),
     ({ index }) => index.log.leader,
   );

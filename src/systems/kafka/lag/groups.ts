@@ -1,6 +1,5 @@
-import { setTimeout as sleep } from "node:timers/promises";
-import { groupBy } from "../../../core/collections/group-by";
 import type { GroupPhase, GroupSample, MemberSample, PartitionSample, Problem } from "../../../core/contract/lag";
+import { pause } from "../../../core/deadline";
 import { type Failure, orFailure } from "../../../core/failure";
 import { compareNames } from "../../kit/paging";
 import type { Cluster } from "../client/cluster";
@@ -64,7 +63,7 @@ export async function readGroups(
   { describe, loadingTimeout, brokerTimeout }: CoordinatorOptions,
 ): Promise<readonly GroupResponses[]> {
   const readings = listings.map((listing): GroupResponses => ({ listing }));
-  const byCoordinator = groupBy(readings, ({ listing }) => listing.coordinator);
+  const byCoordinator = Map.groupBy(readings, ({ listing }) => listing.coordinator);
   const until = Date.now() + loadingTimeout;
   const { failures } = await cluster.each(
     byCoordinator.keys(),
@@ -112,15 +111,15 @@ async function again(
   getResponse: (reading: GroupResponses) => Committed | Described | undefined,
 ): Promise<void> {
   let left = readings;
-  for (const pause of PAUSES) {
+  for (const pauseMs of PAUSES) {
     if (!left.length) return;
     await ask(left);
     left = left.filter((reading) => {
       const response = getResponse(reading);
       return response !== undefined && "error" in response && isLoading(response.error);
     });
-    if (!left.length || Date.now() + pause > until) return;
-    await sleep(pause, undefined, { signal });
+    if (!left.length || Date.now() + pauseMs > until) return;
+    await pause(pauseMs, signal);
   }
 }
 
@@ -136,7 +135,9 @@ async function readCommits(cluster: Cluster, id: number, readings: readonly Grou
     const reading = byId.get(group);
     if (reading) reading.commits = commits;
   };
-  const byRequest = groupBy(readings, ({ listing }) => (listing.type === "share" ? fetchShareOffsets : fetchCommits));
+  const byRequest = Map.groupBy(readings, ({ listing }) =>
+    listing.type === "share" ? fetchShareOffsets : fetchCommits,
+  );
   const asked = [...byRequest].map(async ([fetch, some]) => {
     const ids = some.map(({ listing }) => listing.id);
     const failure = await fetch(cluster, id, ids, take).catch(orFailure(cluster.signal));

@@ -1,5 +1,4 @@
 // What a sample of the records before a position shows about the cause of a lag.
-import { groupBy } from "../../../core/collections/group-by";
 import type { Position, TopKey } from "../../../core/contract/lag";
 import type { CallContext } from "../call-context";
 import type { Cluster } from "../client/cluster";
@@ -28,7 +27,7 @@ export async function findNewCodec(cluster: Cluster, position: Position): Promis
 
 export async function findTopKey({ cluster, decoder }: CallContext, before: Position): Promise<TopKey | undefined> {
   const records = (await readBefore(cluster, before)).map(({ record }) => record);
-  const byKey = groupBy(records, ({ key }) => key && Buffer.from(key).toString("latin1"));
+  const byKey = Map.groupBy(records, ({ key }) => key && Buffer.from(key).toString("latin1"));
   const [same = []] = [...byKey.values()].sort((one, other) => other.length - one.length);
   const [record] = same;
   if (!record?.key) return undefined;

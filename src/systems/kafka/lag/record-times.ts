@@ -1,5 +1,4 @@
 import { chunks } from "../../../core/collections/chunks";
-import { groupBy } from "../../../core/collections/group-by";
 import type { Position, RecordQuery, RecordTime } from "../../../core/contract/lag";
 import { isFailure, orFailure } from "../../../core/failure";
 import type { Cluster } from "../client/cluster";
@@ -20,7 +19,7 @@ const RESPONSE_BYTES = 4 * 1024 * 1024;
 /** number of requests to one leader; several are needed for large batches, transaction markers and compacted ranges */
 const ROUNDS = 6;
 /** largest batch in bytes after decompression */
-const LARGEST = 16 * 1024 * 1024;
+const MAX_BATCH_BYTES = 16 * 1024 * 1024;
 
 /** Max positions in one call whose transactions are looked up, and how many at a time. Each takes requests of its own. */
 const MAX_OUTCOMES = 48;
@@ -52,7 +51,7 @@ export async function fetchRecordTimes(
   const searches = positions.map(
     ({ skipAborted, ...position }): Search => ({ position, skipAborted, at: position.offset, tooSmall: 0 }),
   );
-  const byLeader = groupBy(
+  const byLeader = Map.groupBy(
     searches,
     ({ position }) => leadersByTopic.get(position.topic)?.get(position.partition) ?? -1,
   );
@@ -121,7 +120,7 @@ async function readWave(cluster: Cluster, leader: number, wave: readonly Search[
   const bytes = SIZES[Math.min(wave[0]?.tooSmall ?? 0, SIZES.length - 1)] ?? SIZES[0];
   const limits = { bytes, allBytes: Math.min(RESPONSE_BYTES, bytes * wave.length), isolation: 0 } as const;
   // In the order of the request, which is sorted by topic.
-  const searches = [...groupBy(wave, ({ position }) => position.topic).values()].flat();
+  const searches = [...Map.groupBy(wave, ({ position }) => position.topic).values()].flat();
   const wanted = searches.map(({ position, at }) => ({ ...position, offset: at }));
   const results = await fetchLogs(cluster, leader, wanted, limits);
   const again: Search[] = [];
@@ -144,7 +143,7 @@ async function advance(search: Search, result: FetchResult | undefined): Promise
   const batches = readBatches(result.records);
   for (const batch of batches) {
     if (batch.lastOffset < search.at) continue;
-    const records = batch.control || !batch.count ? [] : await readRecords(batch, LARGEST);
+    const records = batch.control || !batch.count ? [] : await readRecords(batch, MAX_BATCH_BYTES);
     const record = records.find(({ offset }) => offset >= search.at);
     if (record) {
       search.found = toRecordTime(position, record, batch.transactional);

@@ -1,7 +1,6 @@
 // Kafka lists only the partitions in which a group has a commit or a member. Records can also wait in the others, such as
 // one that was added after the consumers had started.
 
-import { groupBy } from "../../../core/collections/group-by";
 import type { GroupSample } from "../../../core/contract/lag";
 import { isSingleUseGroup } from "../../../core/frameworks/consumer-groups";
 import { compareNames } from "../../kit/paging";
@@ -11,7 +10,7 @@ import type { Partitions } from "./partitions";
 /** @param logs has all partitions of the group's topics */
 export function addUnread(group: GroupSample, logs: Partitions): GroupSample {
   if (group.type === "share" || group.problem || isSingleUseGroup(group.id)) return group;
-  const unread = [...groupBy(group.partitions, ({ topic }) => topic)].flatMap(([topic, rows]) => {
+  const unread = [...Map.groupBy(group.partitions, ({ topic }) => topic)].flatMap(([topic, rows]) => {
     const ranges = logs.topic(topic);
     if (rows.length === ranges.size || group.leftTopics?.includes(topic)) return [];
     const listed = new Set(rows.map(({ partition }) => partition));

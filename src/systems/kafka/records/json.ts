@@ -58,7 +58,7 @@ export interface Written {
 }
 
 /** largest value in bytes that is parsed as JSON */
-const LARGEST_JSON = 4 * 1024 * 1024;
+const MAX_JSON_BYTES = 4 * 1024 * 1024;
 
 /**
  * UTF-8 becomes a string, JSON objects and lists stay as they are, everything else becomes `{ "base64": … }`. Numbers
@@ -69,7 +69,7 @@ export function writeBytes(bytes: Uint8Array | null): Written {
   if (bytes === null) return { json: null, format: "null" };
   const decoded = utf8(bytes);
   if (decoded === undefined) return inBase64(bytes);
-  if (bytes.length <= LARGEST_JSON && isJsonDocument(decoded)) return { json: new Raw(decoded), format: "json" };
+  if (bytes.length <= MAX_JSON_BYTES && isJsonDocument(decoded)) return { json: new Raw(decoded), format: "json" };
   return { json: decoded, format: "text" };
 }
 

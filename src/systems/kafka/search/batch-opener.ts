@@ -1,5 +1,5 @@
 import { TimeSlice } from "../../../core/deadline";
-import { decompressedRecords, LARGEST_BATCH, type RecordBatch } from "../client/records/batch";
+import { decompressedRecords, MAX_UNCOMPRESSED_BYTES, type RecordBatch } from "../client/records/batch";
 import { type LogRecord, RecordCursor } from "../client/records/record-cursor";
 import { OpenBatch } from "./open-batch";
 import type { FetchedBatch } from "./window";
@@ -25,7 +25,7 @@ export class BatchOpener {
   /** Only asynchronous for a large batch. One that cannot be read has no records, but its `damage`. */
   open(fetched: FetchedBatch): OpenBatch | Promise<OpenBatch> {
     try {
-      const bytes = decompressedRecords(fetched.batch, { unpacked: LARGEST_BATCH, memory: this.memory });
+      const bytes = decompressedRecords(fetched.batch, { unpacked: MAX_UNCOMPRESSED_BYTES, memory: this.memory });
       if (!(bytes instanceof Promise)) return this.locate(fetched, bytes);
       return bytes.then(
         (decompressed) => this.locate(fetched, decompressed),

@@ -4,8 +4,9 @@
 // Two shortcuts avoid decoding: record-prefilter.ts rules out records by their bytes and a few fields, with
 // decoders/schemas/skim/ for registry schemas, and observer/operations/record-lines.ts prints records from their bytes.
 // shortcuts.test.ts compares both with full decoding.
-import { setTimeout as sleep } from "node:timers/promises";
-import { getOrCreate, groupBy } from "../../../core/collections/group-by";
+
+import { getOrCreate } from "../../../core/collections/group-by";
+import { pause } from "../../../core/deadline";
 import type { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import type { Cluster } from "../client/cluster";
@@ -84,7 +85,7 @@ export class Scan implements StepContext {
   async run(ranges: readonly SearchRange[]): Promise<readonly Hit[]> {
     const { sink, limit, isNewest } = this.criteria;
     this.maxStepMs = Math.min(STEP + ranges.length * STEP_OF_PARTITION, this.cluster.timeout / 4);
-    const leaders = groupBy(ranges, ({ leader }) => leader ?? -1);
+    const leaders = Map.groupBy(ranges, ({ leader }) => leader ?? -1);
     this.share = Math.max(MIN_BYTES, Math.min(MAX_BYTES, Math.floor(ALL_BYTES / leaders.size)));
     // A count takes longer to process a response than to fetch the next, and needs the memory for its groups.
     if (sink) this.share = MIN_BYTES;
@@ -245,7 +246,7 @@ export class Scan implements StepContext {
     const { waitMs, isStarved } = this.cluster.getThrottle(leader);
     // A throttle time can exceed the timeout, so it is waited out over several steps.
     if (failure instanceof DelayFailure && !isStarved)
-      await sleep(Math.min(waitMs, MAX_THROTTLE_WAIT_MS), undefined, { signal: this.cluster.signal });
+      await pause(Math.min(waitMs, MAX_THROTTLE_WAIT_MS), this.cluster.signal);
     else for (const { range } of picked) range.problem = failure.what;
   }
 

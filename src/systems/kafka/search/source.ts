@@ -1,6 +1,5 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { type Address, segment } from "../../../core/address";
-import { getOrCreate, groupBy } from "../../../core/collections/group-by";
+import { getOrCreate } from "../../../core/collections/group-by";
 import type {
   SearchedRange,
   SearchHit,
@@ -10,6 +9,7 @@ import type {
   SearchStep,
 } from "../../../core/contract/search";
 import { coverageOf, searchStatus } from "../../../core/coverage";
+import { pause } from "../../../core/deadline";
 import { Failure } from "../../../core/failure";
 import { count, type Text, text } from "../../../core/text";
 import { withFormat } from "../../kit/decoded-value";
@@ -162,7 +162,7 @@ async function findLeaders(
   );
   if (!lost.length) return;
   // After a leader has moved, the metadata takes a moment to be up to date.
-  await sleep(MOMENT, undefined, { signal: cluster.signal });
+  await pause(MOMENT, cluster.signal);
   const { topics } = await fetchMetadata(cluster, [...new Set(lost.map(({ topic }) => topic))]);
   const unknown = new Set(lost.filter(isUnknown));
   for (const range of lost) {
@@ -173,7 +173,7 @@ async function findLeaders(
       range.problem = text("Partition {0} of the topic {1} currently has no leader.", range.partition, range.topic);
   }
   if (!unknown.size) return;
-  const byTopic = groupBy(ranges, ({ topic }) => topic);
+  const byTopic = Map.groupBy(ranges, ({ topic }) => topic);
   const wanted = topics.flatMap((topic) => {
     const own = byTopic.get(topic.name) ?? [];
     const indexes = new Set(own.filter((range) => unknown.has(range)).map(({ partition }) => partition));
@@ -192,7 +192,7 @@ function listSearchedRanges(
   { order, follow }: SearchRequest,
 ): SearchedRange[] {
   const isForward = order === "oldest" || follow;
-  return [...groupBy(ranges, ({ topic }) => topic)].flatMap(([topic, own]) => {
+  return [...Map.groupBy(ranges, ({ topic }) => topic)].flatMap(([topic, own]) => {
     const above = addressIn(call, "topics", topic);
     return own.flatMap((range) => {
       const { partition, start, end, low, high, later } = range;

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../core/collections/group-by";
 import type { ShownLevel } from "../../../core/contract/system";
 import { orUnknown } from "../../../core/failure";
 import { RecentCache } from "../../kit/recent-cache";
@@ -75,7 +74,7 @@ export class RoundReader {
     const groups = await listGroups(cluster, metadata);
     if (groups.groups.length > MAX_GROUPS) this.tooLarge.set("groups", true);
     const ids = new Set(targets.flatMap((target) => (target.is === "group" ? target.group : [])));
-    const expanded = groupBy(
+    const expanded = Map.groupBy(
       groups.groups.filter(({ id }) => ids.has(id)),
       ({ coordinator }) => coordinator,
     );

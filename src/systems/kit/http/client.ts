@@ -1,7 +1,6 @@
-import { setTimeout as delay } from "node:timers/promises";
 import type { Server } from "../../../core/contract/server";
 import type { SessionContext, Values } from "../../../core/contract/system";
-import { withDeadline } from "../../../core/deadline";
+import { pause, withDeadline } from "../../../core/deadline";
 import { Failure, type FailureParts } from "../../../core/failure";
 import { advise, type Message, text } from "../../../core/text";
 import { nameField } from "../../../core/wording/advice";
@@ -155,7 +154,7 @@ export class HttpClient<Request extends string> {
       const wait = Math.max(FIRST_RETRY_MS * 2 ** retries, requestedDelay(retryAfter));
       if (retries >= (policy?.maxByStatus[status] ?? 0) || performance.now() + wait > until)
         throw this.refusal(status, messageIn(response.text));
-      await delay(wait, undefined, { signal });
+      await pause(wait, signal);
     }
   }
 

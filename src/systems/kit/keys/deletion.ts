@@ -1,7 +1,6 @@
 import type { Address } from "../../../core/address";
 import { utf8 } from "../../../core/bytes";
 import { chunks } from "../../../core/collections/chunks";
-import { groupBy } from "../../../core/collections/group-by";
 import type { EditStep, Loss } from "../../../core/contract/edit";
 import type { UndoCopy, UndoNeed } from "../../../core/contract/undo";
 import { knownLoss, obviousLoss } from "../../../core/edits/edit-plan";
@@ -133,7 +132,7 @@ async function deleteAll<Context extends KeyEditContext, Key extends EditedKey>(
   const lost: { readonly failure: Failure; readonly key: Uint8Array }[] = [];
   let deleted = 0;
   let goneBefore = 0;
-  const byDatabase = [...groupBy(targets, ({ database }) => database.path[0]).values()];
+  const byDatabase = [...Map.groupBy(targets, ({ database }) => database.path[0]).values()];
   for (const part of byDatabase.flatMap((own) => chunks(own, AT_ONCE))) {
     if (context.signal.aborted) break;
     const outcomes = await removal.remove(context, part);
@@ -147,7 +146,7 @@ async function deleteAll<Context extends KeyEditContext, Key extends EditedKey>(
     // If a server is down, every further batch would wait for it again.
     if (outcomes.some((outcome) => isFailure(outcome) && endsAll(outcome))) break;
   }
-  for (const [first, ...more] of groupBy(lost, ({ failure }) => failure.message).values())
+  for (const [first, ...more] of Map.groupBy(lost, ({ failure }) => failure.message).values())
     if (first) tally.fail(describeFailedDeletion(first.failure, first.key, more.length));
   const unknown = lost.filter(({ failure }) => isOutcomeUnknown(failure)).length;
   const kept = targets.length - deleted - goneBefore - unknown;

@@ -1,6 +1,5 @@
 import { type Address, child, formatAddress } from "../../../core/address";
 import { clip, shown } from "../../../core/bytes";
-import { groupBy } from "../../../core/collections/group-by";
 import type { EditOutcome } from "../../../core/contract/edit";
 import { Failure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
@@ -50,7 +49,7 @@ const MAX_REFRESHED_KEYS = 1_000;
 
 /** Like `changedBy`, for any number of keys in any databases. */
 export const changedByMany = (context: KeyEditContext, keys: readonly EditedKey[]): readonly Address[] =>
-  [...groupBy(keys, ({ database }) => database.path[0]).values()].flatMap((own) => {
+  [...Map.groupBy(keys, ({ database }) => database.path[0]).values()].flatMap((own) => {
     const names = own.slice(0, MAX_REFRESHED_KEYS).map(({ key }) => key);
     return own[0] ? changedBy(context, own[0].database, names) : [];
   });

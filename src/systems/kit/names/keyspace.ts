@@ -13,9 +13,9 @@ import { LongNames, Scanner, type Source } from "./scanner";
  * Milliseconds of the first scan step, and the min and max of each later one. The known names are shown after each
  * step.
  */
-const FIRST_LOOK = 25;
-const NEXT_LOOK = 300;
-const LONGEST_LOOK = 2_000;
+const FIRST_SCAN_MS = 25;
+const MIN_SCAN_MS = 300;
+const MAX_SCAN_MS = 2_000;
 /** How many times as long as the last sort a step scans, so that a larger database gets longer steps. */
 const SCANNING_SHARE = 6;
 /** Milliseconds without a step after which a scan no longer counts as running. */
@@ -160,12 +160,12 @@ export class Keyspace {
    * @param level the level that is being listed
    */
   async look(level: string | undefined, resume: boolean, signal: AbortSignal): Promise<void> {
-    if (!this.scanners) return this.advance(FIRST_LOOK, signal);
+    if (!this.scanners) return this.advance(FIRST_SCAN_MS, signal);
     if (!resume) return;
     const { state } = this.progress;
     if (state === "paused" && this.asked.has(level)) this.limit = Number.POSITIVE_INFINITY;
     else if (state !== "scanning") return;
-    await this.advance(Math.min(LONGEST_LOOK, Math.max(NEXT_LOOK, this.settling * SCANNING_SHARE)), signal);
+    await this.advance(Math.min(MAX_SCAN_MS, Math.max(MIN_SCAN_MS, this.settling * SCANNING_SHARE)), signal);
   }
 
   /** Releases the resources that the sources hold between two steps. */

@@ -1,5 +1,4 @@
-import { setTimeout as pause } from "node:timers/promises";
-import { throwIfAborted } from "../../../core/deadline";
+import { pause } from "../../../core/deadline";
 import { Failure } from "../../../core/failure";
 import { advise, type Text, text } from "../../../core/text";
 import { type DialledServer, serverWords } from "../../kit/network-failure";
@@ -30,7 +29,7 @@ export async function beginDump(client: Client, stats: Stats, busyTimeout: numbe
     if (BEGINNINGS.test(line)) return dump;
     dump.close();
     if (!BUSY.test(line) || performance.now() > end) throw explainRefusal(line, client.dialled);
-    await pause(BUSY_PAUSE, undefined, { signal }).catch(() => throwIfAborted(signal));
+    await pause(BUSY_PAUSE, signal);
   }
 }
 

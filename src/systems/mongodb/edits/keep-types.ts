@@ -1,4 +1,3 @@
-import { groupBy } from "../../../core/collections/group-by";
 import { type Text, text } from "../../../core/text";
 import { invalid } from "../../kit/edits";
 import { parseDecimal } from "../bson/decimal";
@@ -25,7 +24,7 @@ class Origins {
 
   field(name: Buffer): Origins | undefined {
     this.fields ??= new Map(
-      [...groupBy(this.children(TYPE.document), (field) => field.name.toString())].map(([key, values]) => [
+      [...Map.groupBy(this.children(TYPE.document), (field) => field.name.toString())].map(([key, values]) => [
         key,
         new Origins(values),
       ]),

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../core/collections/group-by";
 import type { Gap } from "../../../core/contract/coverage";
 import { gap } from "../../../core/coverage";
 import { hasCode } from "../../../core/failure";
@@ -179,7 +178,7 @@ export class BatchReader {
   private toEntries(documents: readonly Buffer[]): readonly Entry[] {
     const { layout } = this;
     if (!layout.mayRepeat) return documents.map((document) => ({ document, hasUniqueId: true, index: 0 }));
-    const groups = groupBy(documents, (document) => identifyKey(readKey(document, layout)));
+    const groups = Map.groupBy(documents, (document) => identifyKey(readKey(document, layout)));
     return [...groups.values()].flatMap((group) =>
       // The server returns documents with the same key in any order.
       group.toSorted(Buffer.compare).map((document, index) => ({

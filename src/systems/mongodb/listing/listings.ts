@@ -1,4 +1,3 @@
-import { groupBy } from "../../../core/collections/group-by";
 import type { Gap } from "../../../core/contract/coverage";
 import type { PageRequest } from "../../../core/contract/system";
 import { Failure, orUnknown } from "../../../core/failure";
@@ -103,7 +102,7 @@ export class Listings {
     };
     const found = await this.queries.find(name, query, signal).catch(orUnknown);
     if (!found?.isComplete || found.documents.length === MAX_BATCH) return () => false;
-    const groups = groupBy(
+    const groups = Map.groupBy(
       found.documents.flatMap((document) => valueAt(document, "_id") ?? []),
       identifyKey,
     );

@@ -1,6 +1,5 @@
 // Turns the constraint of a search into a filter that returns too much rather than too little.
 import { isDeepStrictEqual } from "node:util";
-import { groupBy } from "../../../core/collections/group-by";
 import type { Constraint } from "../../../core/contract/constraint";
 import { escapePattern } from "../../../core/names/matcher";
 import { TYPE } from "../bson/elements";
@@ -94,7 +93,7 @@ interface FieldBranches {
  */
 function joinFields(parts: readonly Constraint[], context: FilterContext): readonly FieldBranches[] {
   const fields = parts.filter((part) => "values" in part).filter(({ path }) => isOrdinary(path));
-  return [...groupBy(fields, ({ path }) => path.join("."))].flatMap(([name, own]) => {
+  return [...Map.groupBy(fields, ({ path }) => path.join("."))].flatMap(([name, own]) => {
     const all = own.map((field) => ({
       name,
       branches: listBranches(field, context),

@@ -1,6 +1,5 @@
 import { type Address, containsAddress, shownPath } from "../../../core/address";
 import { chunks } from "../../../core/collections/chunks";
-import { groupBy } from "../../../core/collections/group-by";
 import type { Gap } from "../../../core/contract/coverage";
 import type { ExportPage, ExportRequest } from "../../../core/contract/transfer";
 import { gap, placeGap } from "../../../core/coverage";
@@ -97,7 +96,7 @@ export class DocumentExport {
     const { queries, signal } = this.context;
     const targets = addresses.map(requireTarget).filter(isDocument);
     let missing = 0;
-    const groups = groupBy(targets, ({ db, collection }) => cacheKey(db, collection));
+    const groups = Map.groupBy(targets, ({ db, collection }) => cacheKey(db, collection));
     for (const group of [...groups.values()].flatMap((all) => chunks(all, BATCH.documents))) {
       const [name] = group;
       if (!name) continue;

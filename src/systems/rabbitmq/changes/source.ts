@@ -1,10 +1,9 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { type Address, child, segmentText } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { ItemName, ItemPage, ItemSource, ScannedItem } from "../../../core/contract/changes";
 import type { Gap } from "../../../core/contract/coverage";
 import { gap, missingGap, placeGap } from "../../../core/coverage";
-import { throwIfAborted } from "../../../core/deadline";
+import { pause } from "../../../core/deadline";
 import { orUnknown } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { encodeMetadata, toMetadataDocument } from "../../kit/metadata-value";
@@ -110,7 +109,7 @@ export function rabbitChanges(api: Api, visibility: Visibility, top: Address): I
       if (cursor !== undefined) {
         const left = Number(cursor) - performance.now();
         if (left <= 0) return readItems(scope, true, signal);
-        await sleep(Math.min(left, MAX_PAUSE_MS), undefined, { signal }).catch(() => throwIfAborted(signal));
+        await pause(Math.min(left, MAX_PAUSE_MS), signal);
         return { items: [], cursor };
       }
       const isCounted = await keepsCounters(api, signal);

@@ -1,6 +1,5 @@
 // Why messages were dead-lettered. Only their x-death header tells, so this is known only of peeked messages.
 import { shown } from "../../../core/bytes";
-import { groupBy } from "../../../core/collections/group-by";
 import type { Death, Peek } from "../../../core/contract/queues";
 import { count, inEnglish, joinWithComma, type Text, text, time } from "../../../core/text";
 import type { Decoded } from "../../../core/values/decoded";
@@ -46,7 +45,7 @@ function explain(code: string, queue: string): readonly [reason: Text, explanati
 export function summarizeReasons({ messages, takenAt, total }: Peek): Text | undefined {
   if (!messages.length) return undefined;
   const all = messages.map(({ death }) => death?.reason ?? text("without a reason"));
-  const reasons = [...groupBy(all, (reason) => inEnglish(reason)).values()]
+  const reasons = [...Map.groupBy(all, (reason) => inEnglish(reason)).values()]
     .sort((one, other) => other.length - one.length)
     .map((own): Text => text("{0} {1}", count(own.length), own[0] ?? ""))
     .reduce(joinWithComma);

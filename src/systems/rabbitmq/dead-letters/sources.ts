@@ -1,6 +1,6 @@
 // Finds where the dead letters of queues can go, with at most two requests for any number of queues.
 
-import { getOrCreate, groupBy } from "../../../core/collections/group-by";
+import { getOrCreate } from "../../../core/collections/group-by";
 import { TimeSlice } from "../../../core/deadline";
 import type { RabbitRequest } from "../allowed";
 import { type Api, type Fields, textIn } from "../client/api";
@@ -26,14 +26,17 @@ export async function findDeadLetterSources(
     ({ deadLetterRoute: route }) => route && (route.exchange || route.key === undefined),
   );
   const list = async (request: RabbitRequest, query: Readonly<Record<string, string>>) =>
-    groupBy(needsBindings ? await api.longList(request, signal, { query }, (row) => row) : [], ({ vhost }) => vhost);
+    Map.groupBy(
+      needsBindings ? await api.longList(request, signal, { query }, (row) => row) : [],
+      ({ vhost }) => vhost,
+    );
   const [exchanges, bindings] = await Promise.all([
     list("GET /api/exchanges", { columns: "vhost,name,type,arguments", disable_stats: "true" }),
     list("GET /api/bindings", { columns: "vhost,source,destination,destination_type,routing_key" }),
   ]);
   const sources = new Map<string, string[]>();
   const slice = new TimeSlice();
-  for (const [vhost, own] of groupBy(queues, (queue) => queue.vhost)) {
+  for (const [vhost, own] of Map.groupBy(queues, (queue) => queue.vhost)) {
     const topology = new ListedTopology(exchanges.get(vhost) ?? [], bindings.get(vhost) ?? []);
     const followed = new Map<string, Promise<Destinations>>();
     for (const queue of own) {
@@ -72,7 +75,7 @@ class ListedTopology implements Topology {
     for (const binding of bindings)
       for (const [at, start] of listStarts(textIn(binding, "source"), this.getKeys(binding)).entries())
         getOrCreate(at === 0 ? this.byWords : this.byStart, start, () => []).push(binding);
-    this.byQueue = groupBy(bindings, (binding) => binding.destination_type === "queue" && binding.destination);
+    this.byQueue = Map.groupBy(bindings, (binding) => binding.destination_type === "queue" && binding.destination);
   }
 
   async hasQueue(): Promise<boolean> {

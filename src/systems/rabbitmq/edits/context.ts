@@ -1,7 +1,7 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Address } from "../../../core/address";
 import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { EditStep } from "../../../core/contract/edit";
+import { pause } from "../../../core/deadline";
 import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { type EditKind, invalid, unsure } from "../../kit/edits";
@@ -81,7 +81,7 @@ export async function recounted(
   progress({ text: text("Waiting for updated queue statistics") });
   try {
     for (let waited = 0; waited < MAX_RECOUNT_WAIT_MS; waited += POLL_MS) {
-      await sleep(POLL_MS, undefined, { signal });
+      await pause(POLL_MS, signal);
       const { ready = 0, unacknowledged, consumers } = queueIn((await findQueue(api, vhost, name, signal)) ?? {});
       // Only statistics have the number of consumers. Without them, there is nothing to wait for.
       if (consumers === undefined) return;

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../core/collections/group-by";
 import { orUnknown } from "../../../core/failure";
 import { Channel } from "../client/channel";
 import type { Queue } from "../client/queues";
@@ -12,7 +11,7 @@ export async function withLiveCounts<T extends Queue>(
   const counts = new Map<T, number | undefined>();
   // A stream has no ready messages; its length comes from the statistics.
   const countable = queues.filter(({ type }) => type !== "stream");
-  for (const [vhost, own] of groupBy(countable, (queue) => queue.vhost)) {
+  for (const [vhost, own] of Map.groupBy(countable, (queue) => queue.vhost)) {
     const connection = await openAmqp(vhost).catch(orUnknown);
     if (!connection) continue;
     const channel = new Channel(connection);

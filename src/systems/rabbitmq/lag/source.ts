@@ -1,5 +1,4 @@
 import { type Address, child } from "../../../core/address";
-import { groupBy } from "../../../core/collections/group-by";
 import type { GroupSample, LagSource, MemberSample, Missing } from "../../../core/contract/lag";
 import { type Failure, isFailure, orFailure, orUnknown } from "../../../core/failure";
 import { isCeleryControlExchange, isCeleryQueue } from "../../../core/frameworks/celery";
@@ -32,7 +31,7 @@ export const rabbitLag = (api: Api, visibility: Visibility, finder: DeadLetterFi
     const known = isFailure(consumers) ? undefined : consumers;
     const missing: Missing[] = isFailure(consumers) ? [{ what: text("The consumers"), why: consumers.what }] : [];
     const ofCelery = await findCeleryQueues(api, queues, signal);
-    const bySource = groupBy(
+    const bySource = Map.groupBy(
       [...dead].flatMap(([id, letters]) => letters.sources.map((source) => ({ id, letters, source }))),
       ({ id, source }) => nameIn(readName(id).vhost, source),
     );
@@ -100,7 +99,7 @@ export function listHiddenQueues(hidden: readonly HiddenVhost[] | Failure): read
 async function findCeleryQueues(api: Api, queues: readonly Queue[], signal: AbortSignal): Promise<ReadonlySet<Queue>> {
   const hosts = new Set(queues.filter(({ name }) => isCeleryControlExchange(name)).map(({ vhost }) => vhost));
   const held = queues.filter(({ vhost, ready, unacknowledged }) => ready === 0 && unacknowledged && hosts.has(vhost));
-  const found = [...groupBy(held, ({ vhost }) => vhost)].map(async ([vhost, own]) => {
+  const found = [...Map.groupBy(held, ({ vhost }) => vhost)].map(async ([vhost, own]) => {
     const rows = await listScope(api, "exchanges", { vhost }, ["type"], {}, signal).catch(orUnknown);
     const types = new Map(rows?.map((row) => [textIn(row, "name"), textIn(row, "type")]));
     return own.filter(({ name }) => isCeleryQueue(name, types));
@@ -114,7 +113,7 @@ async function consumersByQueue(api: Api, signal: AbortSignal): Promise<Readonly
     api.list("GET /api/connections", [], signal, CONNECTION_COLUMNS).catch(orUnknown),
   ]);
   const programs = new Map(connections.map((fields) => [textIn(fields, "name"), connectionLabel(fields)]));
-  const byQueue = groupBy(consumers, ({ queue }) => {
+  const byQueue = Map.groupBy(consumers, ({ queue }) => {
     const { vhost, name } = fieldsIn(queue);
     return nameIn(String(vhost), String(name));
   });

@@ -1,5 +1,5 @@
 import { type Address, child } from "../../../core/address";
-import { countBy, groupBy } from "../../../core/collections/group-by";
+import { countBy } from "../../../core/collections/group-by";
 import type { ExchangeTraffic, QueueTraffic, TrafficSample } from "../../../core/contract/queue-progress";
 import { gap } from "../../../core/coverage";
 import { orUnknown } from "../../../core/failure";
@@ -86,7 +86,7 @@ export async function readTraffic(
     routed: sum(row, "publish_out"),
     hasBindings: bound.get(row),
   });
-  const [ownQueues, ownExchanges] = [queues, exchanges].map((rows) => groupBy(rows, ({ vhost }) => vhost));
+  const [ownQueues, ownExchanges] = [queues, exchanges].map((rows) => Map.groupBy(rows, ({ vhost }) => vhost));
   const hosts = vhosts
     // A virtual host in the scope that the user may read has built-in exchanges.
     .filter(({ name }) => ownExchanges?.has(name))

@@ -1,6 +1,5 @@
 import { type Address, child } from "../../../core/address";
 import { BoundedMap } from "../../../core/collections/bounded-map";
-import { groupBy } from "../../../core/collections/group-by";
 import type { Gap } from "../../../core/contract/coverage";
 import type { LevelSignal, Node, Page, PageRequest, Suggestion } from "../../../core/contract/system";
 import { coverageOf, gap } from "../../../core/coverage";
@@ -271,7 +270,7 @@ export class RabbitTree {
     const queues = await withDeadline(text("The queues"), TOTALS_TIMEOUT_MS, signal, async (inner) =>
       (await this.visibility.hasStatistics(inner)) ? [] : allQueues(this.api, inner),
     ).catch(orUnknown);
-    const byVhost = groupBy(queues ?? [], ({ vhost }) => vhost);
+    const byVhost = Map.groupBy(queues ?? [], ({ vhost }) => vhost);
     return vhosts.map((fields) => {
       const own = byVhost.get(textIn(fields, "name"));
       if (!own || own.some(({ ready }) => ready === undefined)) return fields;

@@ -1,6 +1,5 @@
 // Reads how many commands each primary has answered with an error.
 
-import { groupBy } from "../../../core/collections/group-by";
 import type { ErrorCounts } from "../../../core/contract/changes";
 import { isFailure, orFailure } from "../../../core/failure";
 import type { Command } from "../allowed";
@@ -38,7 +37,7 @@ export async function countErrors(
   });
   const isWhole =
     results.length === nodes.length && results.length === marked.length && results.every(({ isWhole }) => isWhole);
-  const byCommand = groupBy(
+  const byCommand = Map.groupBy(
     results.flatMap(({ failed }) => failed),
     ({ command }) => command,
   );

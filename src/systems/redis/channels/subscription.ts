@@ -1,6 +1,6 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { shown } from "../../../core/bytes";
 import type { SessionContext, Values } from "../../../core/contract/system";
+import { pause } from "../../../core/deadline";
 import { Failure, isFailure, unexpected } from "../../../core/failure";
 import { isRejectedLogin } from "../../../core/polling";
 import { text } from "../../../core/text";
@@ -42,10 +42,10 @@ export class Subscription {
     const onAbort = () =>
       isFailure(signal.reason) ? log.interrupted(this.confirmedAt, signal.reason.what) : log.interrupted(Date.now());
     signal.addEventListener("abort", onAbort, { once: true });
-    let pause = MIN_RETRY_MS;
+    let pauseMs = MIN_RETRY_MS;
     while (!signal.aborted) {
       const failure = await this.listen(() => {
-        pause = MIN_RETRY_MS;
+        pauseMs = MIN_RETRY_MS;
         onSubscribed();
       });
       if (signal.aborted) return;
@@ -54,8 +54,8 @@ export class Subscription {
         this.failure = failure;
         return signal.removeEventListener("abort", onAbort);
       }
-      await sleep(pause, undefined, { signal, ref: false }).catch(() => {});
-      pause = Math.min(2 * pause, MAX_RETRY_MS);
+      await pause(pauseMs, signal, { ref: false }).catch(() => {});
+      pauseMs = Math.min(2 * pauseMs, MAX_RETRY_MS);
     }
   }
 
@@ -92,7 +92,7 @@ export class Subscription {
   private async keepAlive(send: Send, signal: AbortSignal): Promise<never> {
     // The server logs each refused command, so PING is not repeated if the user may not run it.
     for (let mayPing = true; ; ) {
-      await sleep(PING_INTERVAL_MS, undefined, { signal, ref: false });
+      await pause(PING_INTERVAL_MS, signal, { ref: false });
       if (!mayPing) continue;
       const sentAt = Date.now();
       for (const outcome of await send(["ping"])) {

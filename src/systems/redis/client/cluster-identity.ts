@@ -1,4 +1,3 @@
-import { groupBy } from "../../../core/collections/group-by";
 import { hasCode, isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { type AnnouncedServer, WrongServer } from "../../kit/announced-nodes";
@@ -34,7 +33,7 @@ export class ClusterIdentity {
 
   /** @param nodes from the node at the URL, or from one that has been verified */
   update(nodes: readonly ListedNode[]): void {
-    this.nodes = groupBy(nodes, ({ address }) => formatHostPort(address));
+    this.nodes = Map.groupBy(nodes, ({ address }) => formatHostPort(address));
     this.ids = [...new Set(nodes.flatMap(({ id }) => id ?? []))];
   }
 

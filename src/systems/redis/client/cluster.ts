@@ -1,4 +1,3 @@
-import { groupBy } from "../../../core/collections/group-by";
 import { throwIfAborted } from "../../../core/deadline";
 import { Failure, orFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
@@ -151,7 +150,7 @@ export class ClusterDeployment implements Deployment {
     signal: AbortSignal,
   ): Promise<void> {
     await Promise.all(
-      [...groupBy(routed, ({ node }) => node)].map(async ([node, group]) => {
+      [...Map.groupBy(routed, ({ node }) => node)].map(async ([node, group]) => {
         const commands = group.flatMap(({ command, asking }): Command[] =>
           asking ? [["ASKING"], command] : [command],
         );

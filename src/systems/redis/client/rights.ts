@@ -1,4 +1,3 @@
-import { groupBy } from "../../../core/collections/group-by";
 import type { Fact } from "../../../core/contract/system";
 import { hasCode, isFailure } from "../../../core/failure";
 import { advise, type Text, text, verbatim } from "../../../core/text";
@@ -58,7 +57,7 @@ export async function tryCommands(node: ServerNode, db: number, signal: AbortSig
     });
   if (outcomes.some(isKeyDenied))
     facts.push({ label: text("Key access"), value: text("limited to your user's key patterns") });
-  const groups = groupBy(TRIED, (command) => judgePermission(outcomes[TRIED.indexOf(command)]));
+  const groups = Map.groupBy(TRIED, (command) => judgePermission(outcomes[TRIED.indexOf(command)]));
   for (const label of [ALLOWED, DENIED, ABSENT, FAILED]) {
     const commands = groups.get(label);
     if (commands) facts.push({ label, value: verbatim(commands.map(fullName).join(", ")) });

@@ -1,5 +1,4 @@
-import { setTimeout as sleep } from "node:timers/promises";
-import { throwIfAborted } from "../../../core/deadline";
+import { pause } from "../../../core/deadline";
 import { Failure, isFailure, orFailure } from "../../../core/failure";
 import { text, verbatim } from "../../../core/text";
 import { type AnnouncedServer, WrongServer } from "../../kit/announced-nodes";
@@ -72,7 +71,7 @@ export class Sentinels {
     // The uptime is a difference of whole seconds, so it may be almost one too high.
     const runsSince = performance.now() - Math.max(0, Number(info?.get("uptime_in_seconds")) - 1) * 1_000;
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-      if (attempt) await sleep(PAUSE_MS, undefined, { signal }).catch(() => throwIfAborted(signal));
+      if (attempt) await pause(PAUSE_MS, signal);
       const verdicts = await this.askAll({ runId, runsSince, ask }, signal);
       if (verdicts.includes("member")) return;
       if (verdicts.includes("stranger"))

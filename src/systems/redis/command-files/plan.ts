@@ -1,5 +1,4 @@
 import { type Address, formatAddress } from "../../../core/address";
-import { groupBy } from "../../../core/collections/group-by";
 import type { ImportInput, ImportOptions } from "../../../core/contract/transfer";
 import { formatReason, hasCode, isFailure } from "../../../core/failure";
 import { plural, type Text, text } from "../../../core/text";
@@ -87,7 +86,7 @@ async function decideKeys(
   for (let next = 0; next < keys.size; ) {
     const page: number[] = [];
     for (; next < keys.size && page.length < KEYS_AT_ONCE; next++) if (keys.types[next] !== 0) page.push(next);
-    for (const [db, indexes] of groupBy(page, (index) => keys.dbs[index] as number)) {
+    for (const [db, indexes] of Map.groupBy(page, (index) => keys.dbs[index] as number)) {
       const names = indexes.map((index) => keys.name(index));
       const found = await findExisting(context, db, names).catch((error: unknown) => {
         const line = selections.get(db);

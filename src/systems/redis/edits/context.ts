@@ -1,6 +1,5 @@
 import type { Address } from "../../../core/address";
 import { chunks } from "../../../core/collections/chunks";
-import { groupBy } from "../../../core/collections/group-by";
 import { hasCode, isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import type { EditKind } from "../../kit/edits";
@@ -36,7 +35,7 @@ export async function askEach<Key extends NamedKey>(
   keys: readonly Key[],
 ): Promise<readonly Outcome[]> {
   const outcomes = new Map<Key, Outcome | undefined>();
-  for (const [db, own] of groupBy(keys, (key) => key.db))
+  for (const [db, own] of Map.groupBy(keys, (key) => key.db))
     for (const part of chunks(own, KEYS_AT_ONCE)) {
       const commands = part.map(({ key }) => ({ key, command: aboutKey(key, command) }));
       const replies = await deployment.batch(db, commands, signal);

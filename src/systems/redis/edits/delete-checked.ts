@@ -2,7 +2,6 @@
 // 1. With a copy, all keys are saved, and nothing is deleted unless that succeeds.
 // 2. A batch of keys is watched, tested and compared with the copy. Those that pass are deleted in one transaction.
 // 3. The keys that the copy does not cover are offered again, without Undo.
-import { groupBy } from "../../../core/collections/group-by";
 import type { EditStep } from "../../../core/contract/edit";
 import type { UndoCopy } from "../../../core/contract/undo";
 import { obviousLoss } from "../../../core/edits/edit-plan";
@@ -102,7 +101,7 @@ async function testSaved(
   const same = await saved.compare(keys);
   const unread = keys.filter((_, at) => same[at] === undefined);
   const gone = new Set<KeyTarget>();
-  for (const [db, own] of groupBy(unread, (key) => key.db)) {
+  for (const [db, own] of Map.groupBy(unread, (key) => key.db)) {
     const names = own.map(({ key }) => key.toString("latin1"));
     const existing = await findExisting(context, db, names);
     for (const [at, key] of own.entries()) if (existing[at] === false) gone.add(key);

@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
 import { chunks } from "../../../core/collections/chunks";
-import { groupBy } from "../../../core/collections/group-by";
 import type { Loss, ValuePreview } from "../../../core/contract/edit";
 import { knownLoss, unknownLoss } from "../../../core/edits/edit-plan";
 import { compareTexts, listChanges } from "../../../core/edits/value-changes";
@@ -42,7 +41,7 @@ interface Difference {
 
 function difference(before: readonly Entry[], after: readonly Entry[]): Difference {
   // A list can hold the same element several times.
-  const unmatched = groupBy(before, ([name]) => name.toString("latin1"));
+  const unmatched = Map.groupBy(before, ([name]) => name.toString("latin1"));
   const written = after.flatMap((entry) => {
     const old = unmatched.get(entry[0].toString("latin1"))?.pop();
     return old && isDeepStrictEqual(old, entry) ? [] : [{ entry, old }];

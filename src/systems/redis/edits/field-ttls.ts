@@ -1,5 +1,4 @@
 // HSET removes the time to live that a field has of its own (Redis 7.4, Valkey 9), so edits restore it.
-import { groupBy } from "../../../core/collections/group-by";
 import { plural, type Text, text } from "../../../core/text";
 import type { Command } from "../allowed";
 import { readTtls } from "../values/field-ttls";
@@ -32,9 +31,9 @@ export function compareFields(before: Value, after: Value): FieldChanges {
   const overwritten = after.fields.filter(([name, value]) => stored.get(toKey(name))?.equals(value) === false);
   const deleted = before.fields.filter(([name]) => !names.has(toKey(name)));
   const added = after.fields.filter(([name]) => !stored.has(toKey(name)));
-  const addedByValue = groupBy(added, ([, value]) => toKey(value));
+  const addedByValue = Map.groupBy(added, ([, value]) => toKey(value));
   const renamed = new Map<Buffer, Buffer>();
-  for (const [value, [old, otherOld]] of groupBy(deleted, ([, value]) => toKey(value))) {
+  for (const [value, [old, otherOld]] of Map.groupBy(deleted, ([, value]) => toKey(value))) {
     const [now, otherNew] = addedByValue.get(value) ?? [];
     if (old && now && !otherOld && !otherNew) renamed.set(old[0], now[0]);
   }

@@ -1,5 +1,3 @@
-import { groupBy } from "../../../core/collections/group-by";
-
 export interface ListChanges {
   readonly deleted: readonly Buffer[];
   /** The new elements, each with the one whose place it takes. */
@@ -12,7 +10,7 @@ export interface ListChanges {
  */
 export function compareLists(before: readonly Buffer[], after: readonly Buffer[]): ListChanges {
   const missing = new Map([...before.entries()].filter(([index, bytes]) => !after[index]?.equals(bytes)));
-  const byContent = groupBy([...missing], ([, bytes]) => bytes.toString("latin1"));
+  const byContent = Map.groupBy([...missing], ([, bytes]) => bytes.toString("latin1"));
   const added = [...after.entries()].filter(([index, bytes]) => {
     if (before[index]?.equals(bytes)) return false;
     const [moved] = byContent.get(bytes.toString("latin1"))?.pop() ?? [];

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../core/collections/group-by";
 import type { Finding, HealthSample, MissingHealth } from "../../../core/contract/health";
 import { count, text } from "../../../core/text";
 import { parseHost, withRest } from "../../kit/health";
@@ -15,10 +14,10 @@ export function assemble(takenAt: number, parts: readonly SampleParts[]): Health
     nodes: parts.flatMap(({ nodes = [] }) => nodes).map((node) => ({ host: parseHost(node.id), ...node })),
     quorums: parts.flatMap(({ quorums = [] }) => quorums),
     requirements: parts.flatMap(({ requirements = [] }) => requirements),
-    findings: [...groupBy(findings, ({ rule, severity }) => `${rule} ${severity}`).values()].flatMap(boundFindings),
+    findings: [...Map.groupBy(findings, ({ rule, severity }) => `${rule} ${severity}`).values()].flatMap(boundFindings),
     balance: parts.flatMap(({ balance = [] }) => balance),
     missing: [
-      ...groupBy(
+      ...Map.groupBy(
         parts.flatMap(({ missing = [] }) => missing),
         ({ hides }) => hides,
       ).values(),

@@ -1,6 +1,5 @@
 // Sends the script of each planned job, and reports what the server has confirmed.
 import { clip, shown } from "../../../core/bytes";
-import { groupBy } from "../../../core/collections/group-by";
 import type { EditOutcome, EditStep } from "../../../core/contract/edit";
 import type { JobAction } from "../../../core/contract/job-queues";
 import { Failure, formatReason, isFailure } from "../../../core/failure";
@@ -91,7 +90,7 @@ const toResult = (outcome: Outcome | undefined): JobResult["result"] =>
 
 /** One failure for all jobs with the same result. */
 function listFailures(results: readonly JobResult[]): Failure[] {
-  const groups = groupBy(results, ({ result }) => (isFailure(result) ? inEnglish(formatReason(result)) : result));
+  const groups = Map.groupBy(results, ({ result }) => (isFailure(result) ? inEnglish(formatReason(result)) : result));
   return [...groups.values()].flatMap((jobs) => {
     const result = jobs[0]?.result ?? "done";
     if (result === "done") return [];
@@ -122,7 +121,7 @@ const describeUnchanged = (jobs: readonly { readonly id: string }[]): Text =>
 
 /** A line for each reason to leave jobs out of a plan. */
 export const describeSkipped = (jobs: readonly SkippedJob[]): Text[] =>
-  [...groupBy(jobs, ({ refused }) => refused)].map(([reason, own]) =>
+  [...Map.groupBy(jobs, ({ refused }) => refused)].map(([reason, own]) =>
     plural(own.length, "1 job is left out: {1}. {2}", "{0} jobs are left out: {1}. {2}", nameJobs(own), reason),
   );
 

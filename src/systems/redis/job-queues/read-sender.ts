@@ -1,5 +1,5 @@
 import { chunks } from "../../../core/collections/chunks";
-import { getOrCreate, groupBy } from "../../../core/collections/group-by";
+import { getOrCreate } from "../../../core/collections/group-by";
 import { type Failure, isFailure, orFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { MAX_REPLY_BYTES } from "../client/client";
@@ -34,7 +34,7 @@ export class ReadSender {
     const routed = commands.map((command, index) => ({ command, index, key: Buffer.from(getKey(command)) }));
     const responses = new Array<unknown>(commands.length);
     await Promise.all(
-      [...groupBy(routed, ({ key }) => locate(key))].map(async ([node, own]) => {
+      [...Map.groupBy(routed, ({ key }) => locate(key))].map(async ([node, own]) => {
         const received = await this.sendTo(
           node,
           nodes.length,

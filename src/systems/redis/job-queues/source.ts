@@ -1,7 +1,7 @@
 import { type Address, child, segmentText } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import { chunks } from "../../../core/collections/chunks";
-import { getOrCreate, groupBy } from "../../../core/collections/group-by";
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { EditPlan } from "../../../core/contract/edit";
 import type {
@@ -114,7 +114,7 @@ export class RedisJobQueues implements JobQueueSource {
   }
 
   indexKeys(queues: readonly JobQueue[]): (key: Address) => KeyOwner | undefined {
-    const byDatabase = groupBy(queues, ({ db }) => db);
+    const byDatabase = Map.groupBy(queues, ({ db }) => db);
     const indexes = new Map<number, ReturnType<typeof indexQueueKeys>>();
     return (address) => {
       const key = parseKey(address);
@@ -138,7 +138,7 @@ export class RedisJobQueues implements JobQueueSource {
     const takenAt = Date.now();
     const samples: JobQueueSample[] = [];
     const missing: Missing[] = gaps.map((why) => ({ what: OTHER_QUEUES, why, isScanning: this.discovery.isScanning }));
-    for (const [db, own] of groupBy(queues, (queue) => queue.db)) {
+    for (const [db, own] of Map.groupBy(queues, (queue) => queue.db)) {
       const figures = await this.readFigures(db, own, signal);
       const large = own.filter((_, at) => isTooLarge(figures[at]));
       if (large.length) missing.push(describeLarge(large));

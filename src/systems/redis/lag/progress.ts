@@ -1,7 +1,6 @@
 // What a mark needs of stream groups beyond their lag: the pending entries, and who could still acknowledge them.
 
 import { shown } from "../../../core/bytes";
-import { groupBy } from "../../../core/collections/group-by";
 import type { PendingEntry, StreamClient, StreamGroup } from "../../../core/contract/queue-progress";
 import { listClients } from "../client/client-list";
 import type { Opened } from "../client/connect";
@@ -53,5 +52,5 @@ export async function readClients(
     isReader: fields.get("cmd") === "xreadgroup",
     isBlocked: fields.get("flags")?.includes("b") === true,
   }));
-  return clients && groupBy(clients, ({ db }) => db);
+  return clients && Map.groupBy(clients, ({ db }) => db);
 }

@@ -1,7 +1,6 @@
 import { type Address, child, segment } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import { chunks } from "../../../core/collections/chunks";
-import { groupBy } from "../../../core/collections/group-by";
 import type { GroupSample, LagRequest, LagSample, LagSource, MemberSample, Missing } from "../../../core/contract/lag";
 import type { PendingSource } from "../../../core/contract/pending";
 import type { StreamFigures } from "../../../core/contract/queue-figures";
@@ -85,7 +84,7 @@ export class StreamLag implements LagSource {
     const unread: Unread = [];
     const all: Backlog[] = [];
     const details = new Map<Backlog, Details>();
-    for (const [db, own] of groupBy([...streams.values()], (stream) => stream.db)) {
+    for (const [db, own] of Map.groupBy([...streams.values()], (stream) => stream.db)) {
       const backlogs: Backlog[] = [];
       for (const { id } of await this.findStillUnused(db, own, signal)) names.set(id, []);
       await inBatches(
@@ -124,7 +123,7 @@ export class StreamLag implements LagSource {
     const streams: StreamProgress[] = [];
     const keys = addresses.flatMap(({ path }) => parseStream(path.join("/")) ?? []);
     let clients: ReturnType<typeof readClients> | undefined;
-    for (const [db, own] of groupBy(keys, (stream) => stream.db)) {
+    for (const [db, own] of Map.groupBy(keys, (stream) => stream.db)) {
       const found: StreamGroups[] = [];
       await inBatches(own, async (batch) => void found.push(...(await this.readGroups(db, batch, unread, signal))));
       const all = found.flatMap(({ backlogs }) => backlogs);
@@ -181,7 +180,7 @@ export class StreamLag implements LagSource {
     const unused = streams.filter(({ id }) => this.lastNames.get(id)?.length === 0);
     if (!unused.length) return [];
     const locate = await this.opened.deployment.locate(signal);
-    const confirmed = [...groupBy(unused, ({ key }) => locate(key))].map(async ([node, own]) => {
+    const confirmed = [...Map.groupBy(unused, ({ key }) => locate(key))].map(async ([node, own]) => {
       const pipeline = new KeyPipeline(["XINFO", "GROUPS"], ByteList.of(own.map(({ key }) => key)));
       const replies = await node.sendForKeys(db, pipeline, signal).catch(orFailure(signal));
       return !replies || isFailure(replies) ? [] : own.filter((_, at) => replies.size(at) === EMPTY_ARRAY.length);
@@ -342,7 +341,7 @@ function buildGroupSample(
 }
 
 function unreadStreams(unread: Unread): readonly Missing[] {
-  return [...groupBy(unread, ({ failure }) => failure.code).values()].flatMap(([first, ...others]) => {
+  return [...Map.groupBy(unread, ({ failure }) => failure.code).values()].flatMap(([first, ...others]) => {
     if (!first) return [];
     const name = shown(first.stream.id);
     const what = others.length

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../core/collections/group-by";
 import { isRecord } from "../../../core/collections/is-record";
 import type { DiscoverRequest, Discovery, LockName } from "../../../core/contract/locks";
 import { coverageOf, gap, IN_PROGRESS } from "../../../core/coverage";
@@ -47,7 +46,7 @@ export async function discoverNames(
   signal: AbortSignal,
 ): Promise<Discovery> {
   const state = stateIn(request.cursor);
-  const servers = [...groupBy(databases, ({ node }) => node).values()];
+  const servers = [...Map.groupBy(databases, ({ node }) => node).values()];
   const parts = (await Promise.all(servers.map((some) => scanServer(some, state, request, signal)))).flat();
   const at = { ...state.at, ...Object.fromEntries(parts.map(({ server, cursor }) => [server.id, cursor])) };
   const names = new Map(

@@ -1,4 +1,4 @@
-import { getOrCreate, groupBy } from "../../../core/collections/group-by";
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { Missing } from "../../../core/contract/lag";
 import type { Entry, EntryAge, LockRequest, MasterSample } from "../../../core/contract/locks";
 import { Failure, hasCode, isFailure, isUnanswered, orFailure } from "../../../core/failure";
@@ -255,7 +255,7 @@ async function readEntries(
   };
   if (wants.every(({ db = home }) => db === home)) return { entries: await read(home, wants), ages };
   const found = new Map<WantedEntry, Entry | undefined>();
-  for (const [db, some] of groupBy(wants, ({ db = home }) => db)) {
+  for (const [db, some] of Map.groupBy(wants, ({ db = home }) => db)) {
     const entries = await read(db, some).catch((error: unknown) => {
       const failure = orFailure(signal)(error);
       // A database that the user may not select, or that does not exist, must not hide the others.

@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { setTimeout as sleep } from "node:timers/promises";
+import { pause } from "../../../core/deadline";
 import { Failure, isFailure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
 import type { Command } from "../allowed";
@@ -121,7 +121,7 @@ export class NodeMonitor {
     });
     while (!(await this.ask(["PING", word], signal))) {
       // A server that is loading or runs a long script accepts PING later.
-      if (!this.pingRefusal) await sleep(BUSY_PAUSE_MS, undefined, { signal });
+      if (!this.pingRefusal) await pause(BUSY_PAUSE_MS, signal);
       // HELLO needs no permission, and its last name applies. MONITOR prints it since Redis 6.2.4.
       else if (await this.ask(["HELLO", "2", "SETNAME", word, "SETNAME", CLIENT_NAME], signal)) break;
       else throw this.pingRefusal;

@@ -1,7 +1,7 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Gap } from "../../../core/contract/coverage";
 import type { SessionContext, Values } from "../../../core/contract/system";
 import { gap } from "../../../core/coverage";
+import { pause } from "../../../core/deadline";
 import { asFailure, type Failure, isFailure, orFailure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
 import { type Opened, openDeployment } from "../client/connect";
@@ -81,7 +81,7 @@ export class Profiler {
   private async keepChecking(): Promise<void> {
     const { signal } = this.ended;
     for (;;) {
-      await sleep(CHECK_INTERVAL_MS, undefined, { signal, ref: false });
+      await pause(CHECK_INTERVAL_MS, signal, { ref: false });
       await Promise.all(this.monitors.map((monitor) => monitor.check(signal)));
     }
   }

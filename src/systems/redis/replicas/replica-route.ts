@@ -1,4 +1,3 @@
-import { groupBy } from "../../../core/collections/group-by";
 import type { ReadSource } from "../../../core/contract/read-source";
 import { type Failure, hasCode, isFailure, isUnanswered, orFailure } from "../../../core/failure";
 import type { Text } from "../../../core/text";
@@ -113,7 +112,7 @@ export class ReplicaRoute implements Route {
   private async batchByShard(db: number, commands: readonly KeyCommand[], signal: AbortSignal): Promise<Outcome[]> {
     const findPrimary = await this.context.deployment.locate(signal);
     const outcomes = new Array<Outcome>(commands.length).fill(null);
-    const groups = groupBy(commands.entries(), ([, { key }]) => findPrimary(key));
+    const groups = Map.groupBy(commands.entries(), ([, { key }]) => findPrimary(key));
     await Promise.all(
       [...groups].map(async ([primary, group]) => {
         const own = group.map(([, command]) => command);

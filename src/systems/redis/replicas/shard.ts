@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { getOrCreate } from "../../../core/collections/group-by";
+import { pause } from "../../../core/deadline";
 import { asFailure, formatReason, isFailure, isUnanswered } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
 import type { Balancer } from "../../kit/balancer";
 import { formatHostPort, type HostPort } from "../../kit/fields";
-import { joined } from "../../kit/recent-cache";
 import type { ServerNode } from "../client/deployment";
 import type { ReadKind } from "./reads";
 import { Recheck } from "./recheck";
@@ -99,7 +99,7 @@ export class Shard {
     const included = this.replicas.filter((replica) => !context.isExcluded(replica));
     await Promise.all(included.map(({ check }) => check.update(signal)));
     while (performance.now() < this.catchUpEnd && this.usable.length && !this.current.length) {
-      await joined(sleep(CATCH_UP_POLL_MS), signal);
+      await pause(CATCH_UP_POLL_MS, signal);
       for (const { check } of this.usable) check.expire();
       await Promise.all(this.usable.map(({ check }) => check.update(signal)));
     }

@@ -1,5 +1,4 @@
 // The table of a server, database or prefix. Its hits come from a listing or a walk, and then get their facts and small values.
-import { groupBy } from "../../../core/collections/group-by";
 import type { SearchedItem, SearchFilter, SearchHit, SearchSource, SearchStep } from "../../../core/contract/search";
 import { isFailure, isUnanswered } from "../../../core/failure";
 import { UNDECODED } from "../../kit/decoded-value";
@@ -56,7 +55,7 @@ export function withKeyTable(walk: SearchSource, parts: KeyTableParts): SearchSo
       const mayRead = request.allowTrace === true || tree.mayTouch;
       const complete = async ({ hits }: SearchStep) => {
         const completed: (readonly SearchHit[])[] = [];
-        for (const [db, own] of groupBy(hits, (hit) => folder?.db ?? findDatabase(hit)))
+        for (const [db, own] of Map.groupBy(hits, (hit) => folder?.db ?? findDatabase(hit)))
           completed.push(db === undefined ? own : await completeHits(db, own, mayRead, signal));
         return completed.flat();
       };

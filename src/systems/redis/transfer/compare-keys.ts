@@ -1,5 +1,4 @@
 import { child } from "../../../core/address";
-import { groupBy } from "../../../core/collections/group-by";
 import type { RestoreInput } from "../../../core/contract/restore";
 import { Differences, type RestoreAction, type RestoreGroup } from "../../../core/edits/restore-groups";
 import { isIdentifier } from "../../../core/names/name-patterns";
@@ -151,7 +150,7 @@ class KeyComparer {
   /** The keys that exist although the export lacks them, or that the user may not access. */
   private async selectExisting(missing: readonly { readonly line: KeyLine }[]): Promise<ReadonlySet<KeyLine>> {
     const existing = new Set<KeyLine>();
-    for (const [db, own] of groupBy(missing, ({ line }) => this.findDatabase(line))) {
+    for (const [db, own] of Map.groupBy(missing, ({ line }) => this.findDatabase(line))) {
       const found = await findExisting(
         this.context,
         db,

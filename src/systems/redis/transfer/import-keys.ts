@@ -1,5 +1,4 @@
 import type { Address } from "../../../core/address";
-import { groupBy } from "../../../core/collections/group-by";
 import type { ImportInput, ImportOptions } from "../../../core/contract/transfer";
 import { formatReason, isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
@@ -23,7 +22,7 @@ export async function draftImport(
   const decide = async (lines: readonly KeyLine[]) => {
     const actions = new Array<LineAction>(lines.length).fill("add");
     const lineAt = (at: number) => lines[at] as KeyLine;
-    for (const [own, indexes] of groupBy(lines.keys(), (at) => findDatabase(lineAt(at)))) {
+    for (const [own, indexes] of Map.groupBy(lines.keys(), (at) => findDatabase(lineAt(at)))) {
       const found = await findExisting(
         context,
         own,

@@ -1,5 +1,5 @@
 import { chunks } from "../../../core/collections/chunks";
-import { getOrCreate, groupBy } from "../../../core/collections/group-by";
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { ExportPage, ExportRequest } from "../../../core/contract/transfer";
 import { gap } from "../../../core/coverage";
 import { hasCode } from "../../../core/failure";
@@ -85,8 +85,8 @@ export class KeyExport {
 
   private async *readNamed(named: readonly NamedKey[], mustExist: boolean): AsyncGenerator<ExportPage> {
     const locate = await this.opened.deployment.locate(this.signal);
-    for (const [db, inDatabase] of groupBy(named, (target) => target.db))
-      for (const [node, keys] of groupBy(
+    for (const [db, inDatabase] of Map.groupBy(named, (target) => target.db))
+      for (const [node, keys] of Map.groupBy(
         inDatabase.map(({ key }) => key),
         locate,
       ))

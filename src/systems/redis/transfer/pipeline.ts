@@ -1,4 +1,4 @@
-import { getOrCreate, groupBy } from "../../../core/collections/group-by";
+import { getOrCreate } from "../../../core/collections/group-by";
 import { isFailure, orFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { MAX_REPLY_BYTES } from "../client/client";
@@ -32,7 +32,7 @@ export async function sendPipeline(
     const own = await ask(indexes.map((at) => commands[at] as TextCommand));
     for (const [at, index] of indexes.entries()) responses[index] = own[at];
   };
-  const shards = [...groupBy(commands.keys(), findNode)];
+  const shards = [...Map.groupBy(commands.keys(), findNode)];
   await Promise.all(shards.map(([node, indexes]) => send(indexes, (own) => sendToNode(node, db, own, signal))));
   // A redirection aborts a transaction, whose commands must not be repeated one by one.
   let isInTransaction = false;

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../core/collections/group-by";
 import { type Failure, orFailure } from "../../../core/failure";
 import { ByteList, copyBytes } from "../../kit/names/byte-list";
 import type { Command } from "../allowed";
@@ -29,7 +28,7 @@ export class ClusterReader extends BulkReader {
   protected override async sendAccepted(command: Command, keys: ByteList, fields?: ByteList): Promise<BulkReplies> {
     const { route, signal } = this;
     const findPrimary = await route.locate(signal);
-    const groups = groupBy(new Array(keys.length).keys(), (index) => findPrimary(keys.at(index)));
+    const groups = Map.groupBy(new Array(keys.length).keys(), (index) => findPrimary(keys.at(index)));
     const shards = [...groups].map(async ([primary, indexes]) => ({
       indexes,
       ...(await super

@@ -1,7 +1,6 @@
 // Reads the stored bytes of many keys, for searches, counts and marks. Each response has a known bound before it is
 // requested. What is too large for that is read with `whole-read.ts`.
 
-import { groupBy } from "../../../core/collections/group-by";
 import { type Failure, hasCode } from "../../../core/failure";
 import { ByteList } from "../../kit/names/byte-list";
 import type { Command } from "../allowed";
@@ -88,7 +87,7 @@ export async function readValues(
 ): Promise<readonly StoredValue[]> {
   const values = types.map((type): StoredValue => (TYPES[type]?.readSmall ? "deferred" : undefined));
   let room = MAX_TOTAL_BYTES;
-  for (const [type, indexes] of groupBy(types.keys(), (index) => types[index] as string)) {
+  for (const [type, indexes] of Map.groupBy(types.keys(), (index) => types[index] as string)) {
     if (!TYPES[type]?.readSmall || room <= 0) continue;
     const sizes = await measureValues(bulk, keys.select(indexes), type);
     const maxBytes = Math.min(type === "string" ? MAX_STRING_BYTES : MAX_COLLECTION_BYTES, await bulk.findRoom(keys));

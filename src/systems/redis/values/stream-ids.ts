@@ -1,3 +1,4 @@
+import { DAY_MS } from "../../../core/time-units";
 import { type Reply, textIn, unexpected } from "../client/replies";
 
 /** An entry id as one number, so that ids can be compared: the milliseconds, then 64 bits of sequence. */
@@ -13,8 +14,6 @@ export function entryIdIn(reply: Reply | undefined): EntryId {
 export const formatEntryId = (id: EntryId): string => `${id >> 64n}-${BigInt.asUintN(64, id)}`;
 
 const YEAR_2001 = 1e12;
-
-const DAY_MS = 86_400_000;
 
 /** Producers may choose ids that are no times, such as a counter. */
 export function parseIdTime(id: EntryId): number | undefined {

@@ -2,7 +2,6 @@ import type { Memento } from "vscode";
 import { connectionKey } from "../../../connections/session-pool";
 import { type StoredWatch, upgradeWatchId } from "../../../connections/stored";
 import { type Address, formatAddress, parseAddress, root } from "../../../core/address";
-import { groupBy } from "../../../core/collections/group-by";
 import { Listeners } from "../../../core/collections/listeners";
 import type { Failure } from "../../../core/failure";
 import { endsPolling } from "../../../core/polling";
@@ -113,7 +112,7 @@ export class Watches<S extends { readonly takenAt: number }, R, T> {
 
   /** Subscribes to each connection that has watches. */
   private subscribe(): void {
-    const byConnection = groupBy(this.watches, (watch) => connectionKey(watch.connection));
+    const byConnection = Map.groupBy(this.watches, (watch) => connectionKey(watch.connection));
     for (const [key, subscription] of this.subscriptions) {
       if (byConnection.has(key)) continue;
       this.subscriptions.delete(key);

@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
 import { TIME_EXAMPLES } from "../../../core/input/time-examples";
+import { MINUTE_MS } from "../../../core/time-units";
 import { Popover } from "../../shared/popover";
 import { fill } from "../../shared/text";
 import { spell } from "../format";
@@ -19,8 +20,7 @@ interface RangeMenuProps extends RangeProps {
   readonly problem: Status["problem"];
 }
 
-const MINUTE = 60_000;
-const AGO = [MINUTE, 10 * MINUTE, 60 * MINUTE, 24 * 60 * MINUTE];
+const AGO = [MINUTE_MS, 10 * MINUTE_MS, 60 * MINUTE_MS, 24 * 60 * MINUTE_MS];
 
 /** Where the search begins and ends, in which partitions, and in which order. */
 export function RangeMenu({ search, problem, onChange }: RangeMenuProps) {

@@ -1,7 +1,6 @@
 // A coordinator stamps commits with the present time, so the past hour is written into the segments of a stopped broker.
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { groupBy } from "../../../../src/core/collections/group-by";
 import { findGroupPartition } from "../../../../src/systems/kafka/client/coordinators";
 import { storeBatch, type Written, writeCommit, writeRoster } from "../../../systems/kafka/lag/past/log-records";
 
@@ -26,7 +25,7 @@ export function fillPast(data: string, commits: number): number {
   );
   for (const group of GROUPS) for (const partition of PARTITIONS) writeLog(join(data, `${group}-${partition}`), topic);
   let bytes = 0;
-  for (const [index, groups] of groupBy(GROUPS, (group) => findGroupPartition(group, LOG_PARTITIONS)))
+  for (const [index, groups] of Map.groupBy(GROUPS, (group) => findGroupPartition(group, LOG_PARTITIONS)))
     bytes += writeLog(join(data, `__consumer_offsets-${index}`), listCommits(groups, start, commits));
   return bytes;
 }

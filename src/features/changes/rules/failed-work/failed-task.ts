@@ -1,4 +1,3 @@
-import { groupBy } from "../../../../core/collections/group-by";
 import type { ConnectStatus } from "../../../../core/frameworks/kafka-connect";
 import { findRootCause } from "../../../../core/frameworks/stack-traces";
 import { count, joinSentences, text } from "../../../../core/text";
@@ -25,7 +24,7 @@ export function listLastStatuses(records: readonly StatusRecord[]): readonly Sta
 /** One finding for each connector that has failed, or whose tasks have. */
 export function findFailedTasks(records: readonly StatusRecord[]): readonly Finding[] {
   const failed = listLastStatuses(records).filter(({ state }) => state === "FAILED");
-  return [...groupBy(failed, ({ connector }) => formatName(connector))].map(([subject, own]) => {
+  return [...Map.groupBy(failed, ({ connector }) => formatName(connector))].map(([subject, own]) => {
     const { task, trace } = own.find((one) => one.task === undefined) ?? (own[0] as StatusRecord);
     const sentence =
       task === undefined

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../../core/collections/group-by";
 import type { LogTopic } from "../../../../core/contract/log-changes";
 import { text } from "../../../../core/text";
 import type { Change } from "../../change";
@@ -15,7 +14,7 @@ export function listUnstable(changes: readonly Change[], topics: readonly LogTop
 }
 
 export const reportOpenTransactions = (changes: readonly Change[]): readonly Finding[] =>
-  [...groupBy(changes, ({ name }) => name.path).values()].flatMap((own) =>
+  [...Map.groupBy(changes, ({ name }) => name.path).values()].flatMap((own) =>
     hasAny(own)
       ? buildFinding(
           "open-transaction",

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../../core/collections/group-by";
 import { isTaskOutput } from "../../../../core/frameworks/hadoop-output";
 import { count, plural } from "../../../../core/text";
 import { type FileChange, splitLines } from "../../file-change";
@@ -30,7 +29,7 @@ export function* findOverwrittenFiles(changes: readonly FileChange[]): Generator
     if (!isArchived) overwritten.push(change);
     yield;
   }
-  return [...groupBy(overwritten, ({ name }) => toPattern(name)).values()].flatMap((own) => {
+  return [...Map.groupBy(overwritten, ({ name }) => toPattern(name)).values()].flatMap((own) => {
     if (!hasAny(own)) return [];
     const { name, text: { before = "", after = "" } = {} }: FileChange = own[0];
     const sentence = plural(

@@ -1,5 +1,4 @@
 import { hash } from "node:crypto";
-import { groupBy } from "../../../../core/collections/group-by";
 import type { Job, JobState } from "../../../../core/contract/job-queues";
 import { findRootCause } from "../../../../core/frameworks/stack-traces";
 import { joinSentences, type Text, text } from "../../../../core/text";
@@ -113,7 +112,7 @@ function report(
   if (!jobs.length) return undefined;
   const findError = ({ error, traceback }: Job) =>
     (rule === "failed-job" && findRootCause(error ?? traceback ?? "")) || undefined;
-  const causes = groupBy(jobs, (job) => `${job.task} ${findError(job)?.replace(/\d+/g, "")}`);
+  const causes = Map.groupBy(jobs, (job) => `${job.task} ${findError(job)?.replace(/\d+/g, "")}`);
   const examples = [...causes.values()].slice(0, MAX_EXAMPLES).flatMap(([job]) => job ?? []);
   const described = examples.flatMap((job) => describeJob(job.task, findError(job)) ?? []);
   const details = described.length ? [described.reduce((first, second) => text("{0} · {1}", first, second))] : [];

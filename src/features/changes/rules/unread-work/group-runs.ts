@@ -1,6 +1,5 @@
 // What each Kafka group did in each topic between the mark and now.
 
-import { groupBy } from "../../../../core/collections/group-by";
 import type { GroupSample, Join, PartitionSample } from "../../../../core/contract/lag";
 import type { LogTopic } from "../../../../core/contract/log-changes";
 import { count, plural } from "../../../../core/text";
@@ -62,7 +61,7 @@ export function listGroupRuns(
   replaced: ReadonlySet<string>,
 ): readonly GroupRun[] {
   const { group, marked, join } = active;
-  const [before, now] = [marked, group].map((one) => groupBy(one?.partitions ?? [], ({ topic }) => topic));
+  const [before, now] = [marked, group].map((one) => Map.groupBy(one?.partitions ?? [], ({ topic }) => topic));
   return [...new Set([...(now?.keys() ?? []), ...(join?.topics ?? [])])].flatMap((name) => {
     const topic = topics.get(name);
     const [oldRows = [], rows = []] = [replaced.has(name) ? [] : before?.get(name), now?.get(name)];

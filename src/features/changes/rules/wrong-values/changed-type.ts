@@ -1,4 +1,4 @@
-import { groupBy, largestGroup } from "../../../../core/collections/group-by";
+import { largestGroup } from "../../../../core/collections/group-by";
 import { text } from "../../../../core/text";
 import { DECIMAL_TITLE, describeContrast, type FieldType, TYPE_TITLES } from "../../field-types";
 import { isNearlyAll, MIN_SIBLINGS } from "../evidence";
@@ -48,7 +48,7 @@ function* judgeTypes(
   const isTelling = ({ type, owner }: Cell) =>
     !VAGUE.has(type) && (type === "list" ? owner.fields.has(`${path}[]`) : path !== "" || type === "object");
   const [written, older] = [column.written.filter(isTelling), column.older.filter(isTelling)];
-  const types = [...groupBy([...older, ...written], ({ type }) => type).values()];
+  const types = [...Map.groupBy([...older, ...written], ({ type }) => type).values()];
   // With a third type, the field may hold anything.
   if (types.length !== 2) return undefined;
   const [one, other] = types as [Cell[], Cell[]];

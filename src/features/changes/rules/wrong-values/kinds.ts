@@ -1,5 +1,4 @@
 // Tells a mistake from a value of another kind: another event type, state or version, or an optional field.
-import { groupBy } from "../../../../core/collections/group-by";
 import { type Cell, FIELD_NAME, type FlatValue } from "./flat-value";
 import { toWords } from "./siblings";
 
@@ -58,7 +57,7 @@ export function* dropOtherKinds(
   except: readonly string[],
 ): Generator<undefined, FlatValue[]> {
   const kept: FlatValue[][] = [];
-  for (const same of groupBy(odd, ({ shape }) => shape).values()) {
+  for (const same of Map.groupBy(odd, ({ shape }) => shape).values()) {
     if (!findLabels(same, usual, except).length) kept.push(same);
     yield;
   }

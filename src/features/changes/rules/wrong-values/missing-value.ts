@@ -1,4 +1,4 @@
-import { getOrCreate, groupBy, largestGroup } from "../../../../core/collections/group-by";
+import { getOrCreate, largestGroup } from "../../../../core/collections/group-by";
 import { quote } from "../../../../core/failure";
 import { isIdentifier } from "../../../../core/names/name-patterns";
 import { type Text, text } from "../../../../core/text";
@@ -21,7 +21,7 @@ export function* findMissingValues(siblings: Siblings): Iterable<Fault | undefin
     yield;
     const suspects = column.written.filter((cell) => cell.placeholder && isWritten(cell));
     if (!suspects.length || isQuoting(path)) continue;
-    for (const cells of groupBy(suspects, ({ placeholder }) => placeholder?.kind).values()) {
+    for (const cells of Map.groupBy(suspects, ({ placeholder }) => placeholder?.kind).values()) {
       const odd = selectMistakes(siblings, column, cells);
       const placeholder = odd[0]?.placeholder;
       if (!placeholder) continue;

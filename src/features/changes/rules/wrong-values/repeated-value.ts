@@ -1,16 +1,17 @@
 // Values that differ only in when they were written. Readings, views and heartbeats do so too, so the rule needs a field
 // that otherwise identifies one value.
 
-import { getOrCreate, groupBy } from "../../../../core/collections/group-by";
+import { getOrCreate } from "../../../../core/collections/group-by";
 import { toMainTopic } from "../../../../core/frameworks/dead-letters";
 import { isIdentifier } from "../../../../core/names/name-patterns";
 import { count, text } from "../../../../core/text";
+import { MINUTE_MS } from "../../../../core/time-units";
 import { REPEATING_TOPIC } from "../duplicate-record";
 import { formatName, MIN_SIBLINGS } from "../evidence";
 import { type Cell, type FlatValue, HEADER, KEY, TIMESTAMP } from "./flat-value";
 import { namesKind } from "./kinds";
 import { type Fault, isLog, mayRepeat, nameFields, type RunTime, type Siblings, toWords } from "./siblings";
-import { isTime, MINUTE, readTime } from "./times";
+import { isTime, readTime } from "./times";
 
 /** Names of IDs of something that happens once, unlike those of a user or a sensor. No structure tells them apart. */
 const ONE_TIME_ID =
@@ -72,7 +73,7 @@ export function* findRepeatedValues(siblings: Siblings): Iterable<Fault | undefi
     fingerprints.add(fingerprint);
   }
   // A consumer that resumes too early repeats a few older records. A test that runs again repeats most, and is correct.
-  const older = groupBy(siblings.older, toContent);
+  const older = Map.groupBy(siblings.older, toContent);
   const resumed = [...older].filter(([content]) => contents.has(content));
   if (type !== "list" && isLog(type) && resumed.length * 3 <= Math.min(older.size, contents.size))
     for (const [content, [value]] of resumed) contents.get(content)?.unshift(value as FlatValue);
@@ -180,7 +181,7 @@ const areGenerated = (cells: readonly Cell[]): boolean =>
 
 function isWriteTime(cell: Cell, { from, to }: RunTime): boolean {
   const time = readTime(cell, to);
-  const isInRun = (ms: number) => ms >= from - MINUTE && ms <= to + MINUTE;
+  const isInRun = (ms: number) => ms >= from - MINUTE_MS && ms <= to + MINUTE_MS;
   // A time without a zone is read as local, but may be in UTC.
-  return isInRun(time) || (cell.type === "dateText" && isInRun(time - new Date(to).getTimezoneOffset() * MINUTE));
+  return isInRun(time) || (cell.type === "dateText" && isInRun(time - new Date(to).getTimezoneOffset() * MINUTE_MS));
 }

@@ -1,11 +1,10 @@
 // Points in time as programs store them.
+
 import { text } from "../../../../core/text";
+import { DAY_MS } from "../../../../core/time-units";
 import type { Cell } from "./flat-value";
 
-export const MINUTE = 60_000;
-export const HOUR = 60 * MINUTE;
-export const DAY = 24 * HOUR;
-export const YEAR = 365 * DAY;
+export const YEAR = 365 * DAY_MS;
 
 const UNITS = [
   { id: "s", ms: 1_000, title: text("in seconds") },

@@ -1,5 +1,4 @@
 import { hash } from "node:crypto";
-import { groupBy } from "../../../../core/collections/group-by";
 import { count, text } from "../../../../core/text";
 import { isNearlyAll, MIN_SIBLINGS } from "../evidence";
 import { isKeyedBy } from "./changed-key";
@@ -24,7 +23,7 @@ export function* findVanishedFields(siblings: Siblings): Iterable<Fault | undefi
     ) ?? [];
   if (label === undefined) return;
   const toKind = ({ fields }: FlatValue) => fields.get(label)?.content;
-  const [kinds, olderKinds] = [groupBy(siblings.written, toKind), groupBy(siblings.older, toKind)];
+  const [kinds, olderKinds] = [Map.groupBy(siblings.written, toKind), Map.groupBy(siblings.older, toKind)];
   for (const [kind, written] of kinds.size > MAX_KINDS ? [] : kinds) {
     const values = { written, older: olderKinds.get(kind) ?? [] };
     // Small groups agree by chance, so here only what all new values lack counts.
@@ -45,7 +44,7 @@ function* findDropped({ written, older, type, run, isNamed }: Siblings): Iterabl
     if (!previous || !isJudged(value)) continue;
     yield;
     const gone = [...previous.fields.values()].filter(({ path }) => !fields.has(path) && !/[*[]/.test(path));
-    for (const [parent, lost] of groupBy(gone, (cell) => cell.parent)) {
+    for (const [parent, lost] of Map.groupBy(gone, (cell) => cell.parent)) {
       if (parent === undefined || lost.length < 2 || fields.get(parent)?.type !== "object") continue;
       const left = value
         .listChildren(parent)
@@ -84,7 +83,7 @@ const areCounts = (cells: readonly Cell[]): boolean =>
 
 function* compareObjects(siblings: Siblings): Iterable<Fault | undefined> {
   const { columns } = siblings;
-  const families = groupBy(columns, ([, { written, older }]) => (written[0] ?? older[0])?.parent);
+  const families = Map.groupBy(columns, ([, { written, older }]) => (written[0] ?? older[0])?.parent);
   for (const [parent, children] of families) {
     yield;
     const column = parent === undefined ? undefined : columns.get(parent);
@@ -103,7 +102,7 @@ function* compareObjects(siblings: Siblings): Iterable<Fault | undefined> {
       .map(([path]) => path);
     const listLost = ({ fields }: FlatValue) => expected.filter((path) => !fields.has(path));
     const intact = written.filter(({ previous }) => !previous?.fields.has(parent) || !listLost(previous).length);
-    const variants = groupBy(intact, (value) => listLost(value).join());
+    const variants = Map.groupBy(intact, (value) => listLost(value).join());
     const usual = [...older, ...(variants.get("") ?? [])];
     variants.delete("");
     if (!usual.length || variants.size > MAX_VARIANTS) continue;

@@ -1,11 +1,12 @@
 import { largestGroup } from "../../../../core/collections/group-by";
 import { text } from "../../../../core/text";
+import { MINUTE_MS } from "../../../../core/time-units";
 import { describeContrast } from "../../field-types";
 import { MIN_SIBLINGS } from "../evidence";
 import { type Cell, FIELD_NAME, type FlatValue, KEY, TIMESTAMP } from "./flat-value";
 import { isOtherSchema } from "./kinds";
 import { type Fault, listChanges, listOwners, nameFields, type Siblings, type Sides } from "./siblings";
-import { findUnit, isDate, isTime, MINUTE, readAmount, readTime } from "./times";
+import { findUnit, isDate, isTime, readAmount, readTime } from "./times";
 
 const MAX_PAIRED_FIELDS = 4;
 
@@ -14,7 +15,7 @@ export function readUnit(cell: Cell, now: number): string | undefined {
   if (cell.type === "dateText" && /^20\d\d-/.test(`${cell.content}`)) return "ms";
   const amount = readAmount(cell);
   const unit = findUnit(amount, now)?.id;
-  return isDate(cell) && unit === "s" && amount % (15 * MINUTE) === 0 ? undefined : unit;
+  return isDate(cell) && unit === "s" && amount % (15 * MINUTE_MS) === 0 ? undefined : unit;
 }
 
 /** Finds times in another unit than their siblings, and dates that were made from the wrong unit. */
@@ -106,7 +107,7 @@ function judgeSpans(
   const usual = older[0] && older.length >= MIN_SIBLINGS ? readSpan(older[0], paths, run.to) : 0;
   const isAbout = (span: number) => (value: FlatValue) =>
     Math.abs(readSpan(value, paths, run.to) - span) <= span / 200 + 5;
-  if (!(usual >= MINUTE / 2) || !older.every(isAbout(usual))) return undefined;
+  if (!(usual >= MINUTE_MS / 2) || !older.every(isAbout(usual))) return undefined;
   for (const isLong of [true, false]) {
     const factor = isLong ? 1_000 : 1 / 1_000;
     const odd = written.filter(isAbout(usual * factor));

@@ -1,21 +1,23 @@
 // A server tells only when an item expires. The time to live that was set is therefore known only to within the length
 // of the run, and that of an older item only from below.
+
 import type { ItemState } from "../../../../core/contract/changes";
 import { count, duration, type Text, text } from "../../../../core/text";
+import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../../../core/time-units";
 import type { Change } from "../../change";
 import { MIN_SIBLINGS } from "../evidence";
 import { describeStart } from "../named-siblings";
 import type { Fault, RunTime } from "./siblings";
-import { DAY, HOUR, MINUTE, YEAR } from "./times";
+import { YEAR } from "./times";
 
 /** Lifetimes that people choose, the shortest first. Nobody chooses 1,000 times one of them, such as 3 d 11 h 20 min. */
 const ROUND_LIFETIMES = [
-  ...[0.5, 1, 1.5, 2, 3, 5, 10, 15, 20, 30, 45].map((minutes) => minutes * MINUTE),
-  ...[1, 1.5, 2, 3, 4, 6, 8, 12].map((hours) => hours * HOUR),
-  ...[1, 2, 3, 7, 14, 30, 90].map((days) => days * DAY),
+  ...[0.5, 1, 1.5, 2, 3, 5, 10, 15, 20, 30, 45].map((minutes) => minutes * MINUTE_MS),
+  ...[1, 1.5, 2, 3, 4, 6, 8, 12].map((hours) => hours * HOUR_MS),
+  ...[1, 2, 3, 7, 14, 30, 90].map((days) => days * DAY_MS),
 ];
 /** In a longer run, any expiry could be a round one. */
-const MAX_EXACT_RUN = 15 * MINUTE;
+const MAX_EXACT_RUN = 15 * MINUTE_MS;
 /** Some servers count in whole seconds. */
 const TOLERANCE = 1_500;
 /** "About 1,000 times" allows for jitter, and for older items that have used up some of their time. */
@@ -51,7 +53,7 @@ export function* findWrongTtls(
     const end = change.after?.expiresAt;
     if (!end || Math.abs(end - (change.before?.expiresAt ?? 0)) <= TOLERANCE) continue;
     const one = { change, min: end - run.to, max: end - run.from };
-    if (one.max > run.from - DAY && one.min < run.to + YEAR + DAY && !isMultiple(one, YEAR)) epochs.push(one);
+    if (one.max > run.from - DAY_MS && one.min < run.to + YEAR + DAY_MS && !isMultiple(one, YEAR)) epochs.push(one);
     else (Math.abs(end / 1_000 - run.to) < 2 * YEAR ? distant : written).push(one);
   }
   yield buildFault(epochs, "long", 50 * YEAR, text("as if a point in time was passed as a duration"));
@@ -76,11 +78,11 @@ function findLong(written: readonly Lifetime[], older: readonly number[], run: R
   if (!odd[0] || older.some((ms) => ms > longest / 2)) return undefined;
   const isRound =
     run.to - run.from <= MAX_EXACT_RUN &&
-    odd.every((one) => findMeant(one) && (run.to - run.from < MINUTE || !endsOnTime(one, HOUR)));
+    odd.every((one) => findMeant(one) && (run.to - run.from < MINUTE_MS || !endsOnTime(one, HOUR_MS)));
   const ratio = longest / reference;
   // "Remember me" for 30 days is 720 times a session of one hour.
   const isChosen = (one: Lifetime) =>
-    isMultiple(one, one.max < 3 * DAY ? HOUR : DAY) || endsOnTime(one, HOUR) || one.max < HOUR;
+    isMultiple(one, one.max < 3 * DAY_MS ? HOUR_MS : DAY_MS) || endsOnTime(one, HOUR_MS) || one.max < HOUR_MS;
   if (usual.length >= MIN_SIBLINGS && ratio >= MIN_RATIO && ratio <= MAX_RATIO && (isRound || !odd.some(isChosen)))
     return buildFault(
       odd,
@@ -106,10 +108,13 @@ function findShort(
   const reference = findLongest(all);
   const cause = text("as if seconds were taken for milliseconds");
   // 86.4 seconds need no siblings, if the run was short enough to tell them from 90.
-  const meant = [DAY, 7 * DAY, 30 * DAY].find((ms) =>
+  const meant = [DAY_MS, 7 * DAY_MS, 30 * DAY_MS].find((ms) =>
     written.every(
       (one) =>
-        one.min <= ms / 1_000 && ms / 1_000 <= one.max && !isMultiple(one, MINUTE / 2) && !endsOnTime(one, MINUTE),
+        one.min <= ms / 1_000 &&
+        ms / 1_000 <= one.max &&
+        !isMultiple(one, MINUTE_MS / 2) &&
+        !endsOnTime(one, MINUTE_MS),
     ),
   );
   if (meant && written.length >= MIN_SIBLINGS && !left.length)
@@ -126,8 +131,8 @@ function findShort(
   const original = ROUND_LIFETIMES.find((ms) => ms >= reference * 0.98) ?? reference;
   const fits = (one: Lifetime) =>
     [reference, original].some((ms) => one.min <= ms / 990 && ms / 1_010 <= one.max) &&
-    !isMultiple(one, MINUTE) &&
-    !includes(one, MINUTE / 2);
+    !isMultiple(one, MINUTE_MS) &&
+    !includes(one, MINUTE_MS / 2);
   if (!odd.length || usual < MIN_SIBLINGS || !odd.every(fits)) return undefined;
   // A cached miss or a marker of work in progress is meant to be brief, and looks unlike the other values.
   const lasting = [

@@ -1,6 +1,5 @@
 // Finds holders that wait for each other. Only Redisson names its workers. Elsewhere, a worker is taken to be a token, a
 // connection or a client's name.
-import { groupBy } from "../../../../core/collections/group-by";
 import { suggestsElection } from "../../../../core/frameworks/lock-names";
 import { findCycles } from "../../cycles";
 import type { Attempt, Hold, Wait } from "../holds/hold";
@@ -51,7 +50,7 @@ export function listCycles(edges: readonly Edge[], minMs: number): readonly Cycl
       const waiter = identify(attempt);
       return waiter !== undefined && waiter !== identify(hold);
     });
-    const byWaiter = groupBy(between, ({ attempt }) => identify(attempt));
+    const byWaiter = Map.groupBy(between, ({ attempt }) => identify(attempt));
     const waitsFor = new Map([...byWaiter].map(([worker, own]) => [worker, own.map(({ hold }) => identify(hold))]));
     return findCycles(waitsFor).map((workers) =>
       workers.flatMap((worker, index) => {

@@ -1,7 +1,6 @@
 // Splits a call by key, into the operations for its shadow and the step for its holds.
 import { encodeUtf8 } from "../../../../core/bytes";
 import { BoundedMap } from "../../../../core/collections/bounded-map";
-import { groupBy } from "../../../../core/collections/group-by";
 import type { Call, Words } from "../../../../core/contract/lock-feed";
 import type { LockSettings, OwnConvention } from "../../../../core/contract/locks";
 import { isJobData } from "../../../../core/frameworks/library-locks";
@@ -159,7 +158,7 @@ export class CallReader {
     const all = ran.flatMap(splitByKey);
     // The subscription may be older than the recording.
     this.noteChannel(findCommand(all, ["PUBLISH"])?.[1] ?? "");
-    return [...groupBy(all, ([, key = ""]) => key)].map(([key, written]) => {
+    return [...Map.groupBy(all, ([, key = ""]) => key)].map(([key, written]) => {
       const own = this.findDeclared(key)?.own;
       const commands = own ? written.flatMap((one) => rewriteOwnCommand(own, one)) : written;
       const args = own ? given.map((word) => toOwnHolder(own, word)) : given;

@@ -1,7 +1,7 @@
 // A comparison can meet a file in the moment before a running job renames or closes it, so it is looked at again.
-import { setTimeout as sleep } from "node:timers/promises";
+
 import type { ItemSource } from "../../../../core/contract/changes";
-import { throwIfAborted } from "../../../../core/deadline";
+import { pause } from "../../../../core/deadline";
 import { orFailure } from "../../../../core/failure";
 import { isCheckpointDraft } from "../../../../core/frameworks/hadoop-output";
 import type { FileChange } from "../../../../features/changes/file-change";
@@ -76,7 +76,7 @@ export const createFileWatcher = (observer: Observer, signal: AbortSignal): File
     return (await reading.catch(orFailure(signal))) === true;
   },
   now: () => performance.now(),
-  sleep: (ms) => sleep(ms, undefined, { signal }).catch(() => throwIfAborted(signal)),
+  sleep: (ms) => pause(ms, signal),
 });
 
 /** Whether a file is gone, or has other metadata. Closing a file sets its modification time. */

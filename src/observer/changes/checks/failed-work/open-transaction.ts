@@ -1,5 +1,4 @@
-import { setTimeout as sleep } from "node:timers/promises";
-import { throwIfAborted } from "../../../../core/deadline";
+import { pause } from "../../../../core/deadline";
 import type { Change } from "../../../../features/changes/change";
 import { listUnstable, reportOpenTransactions } from "../../../../features/changes/rules/failed-work/open-transaction";
 import type { Check } from "../../checks";
@@ -15,7 +14,7 @@ export const openTransaction: Check = {
       if (!hasEnded) return { findings: [], applied: [] };
       let open: readonly Change[] = changes.filter(({ record }) => record?.isUncommitted);
       for (let polls = 0; open.length && polls < POLLS; polls++) {
-        await sleep(POLL_INTERVAL_MS, undefined, { signal }).catch(() => throwIfAborted(signal));
+        await pause(POLL_INTERVAL_MS, signal);
         const topics = await observer.withChanges(address, signal, async (source, inner) =>
           source.kind === "log" ? (await source.listTopics(address, false, inner)).topics : [],
         );

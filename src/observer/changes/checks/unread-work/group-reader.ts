@@ -1,8 +1,7 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Address } from "../../../../core/address";
 import type { Joins, JoinsMark, LagRequest, LagSample, NextRecord, Position } from "../../../../core/contract/lag";
 import type { LogPage, LogRange, TopicList } from "../../../../core/contract/log-changes";
-import { throwIfAborted } from "../../../../core/deadline";
+import { pause } from "../../../../core/deadline";
 import { isFailure, orFailure } from "../../../../core/failure";
 import type { Observer } from "../../../observer";
 
@@ -44,6 +43,6 @@ export async function createGroupReader(
       return isFailure(page) ? undefined : page;
     },
     now: () => performance.now(),
-    sleep: (ms) => sleep(ms, undefined, { signal }).catch(() => throwIfAborted(signal)),
+    sleep: (ms) => pause(ms, signal),
   };
 }

@@ -1,4 +1,4 @@
-import { getOrCreate, groupBy } from "../../../../core/collections/group-by";
+import { getOrCreate } from "../../../../core/collections/group-by";
 import type { Gap } from "../../../../core/contract/coverage";
 import { mergeGaps, placeGap } from "../../../../core/coverage";
 import { inSlices, TimeSlice } from "../../../../core/deadline";
@@ -88,7 +88,7 @@ class ValueCheck {
       if (slice.isOver) await slice.next(this.signal);
       const retyped = findChangedItemType(group.changes, group.marked);
       if (retyped) await this.report(group.subject, [retyped]);
-      for (const [type, own] of groupBy(
+      for (const [type, own] of Map.groupBy(
         group.changes,
         cacheByTopic(({ after }) => after?.type ?? ""),
       )) {
@@ -123,8 +123,8 @@ class ValueCheck {
       for (const [why, items] of skipped) this.addGap(group, why, items);
       if (!written.length) continue;
       const isOnly = (isLast || this.samplesValues) && !olderByPattern;
-      olderByPattern ??= groupBy(await this.addOlder(group, older), toOwnPattern);
-      for (const [pattern, own] of groupBy(written, toOwnPattern)) {
+      olderByPattern ??= Map.groupBy(await this.addOlder(group, older), toOwnPattern);
+      for (const [pattern, own] of Map.groupBy(written, toOwnPattern)) {
         const subject = pattern ?? group.subject;
         const isNamed = group.isNamed && pattern === undefined;
         const place = { subject, type, isNamed, run: this.run, older: olderByPattern.get(pattern) ?? [] };
@@ -148,7 +148,7 @@ class ValueCheck {
     if (![...judges.values()].some(({ repeats }) => repeats?.hasCandidates)) return;
     let cells = 0;
     for await (const { written } of this.reader.readBatches(changes, true)) {
-      for (const [pattern, own] of groupBy(written, toOwnPattern)) {
+      for (const [pattern, own] of Map.groupBy(written, toOwnPattern)) {
         const repeats = judges.get(pattern)?.repeats;
         if (repeats?.hasCandidates) cells += await inSlices(repeats.collect(own), this.signal);
       }

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { SourceContent } from "../../../../core/contract/file-copy";
+import { pause } from "../../../../core/deadline";
 import { Failure, hasCode, isFailure } from "../../../../core/failure";
 import { count, text, verbatim } from "../../../../core/text";
 import { WrongServer } from "../../../kit/announced-nodes";
@@ -71,7 +72,7 @@ async function sendAll(context: HdfsEditContext, sending: Sending): Promise<void
       break;
     } catch (error) {
       if (attempt === ATTEMPTS || context.signal.aborted || !isBroken(error)) throw error;
-      await sleep(SETTLING * attempt, undefined, { signal: context.signal }).catch(() => {});
+      await pause(SETTLING * attempt, context.signal).catch(() => {});
       const there = Number((await statusAt(context, sending.part))?.length ?? 0n);
       if (there > size || (there < arrived && there > 0)) throw error;
       // An empty part is created again.

@@ -196,15 +196,15 @@ const unreadable = (offset: bigint, size: number): RecordBatch => ({
 });
 
 /** largest batch in bytes after decompression */
-export const LARGEST_BATCH = 128 * 1024 * 1024;
+export const MAX_UNCOMPRESSED_BYTES = 128 * 1024 * 1024;
 /** The smallest possible record: length, attributes, two deltas, two lengths, and the number of headers. */
-const SMALLEST = 7;
+const MIN_RECORD_BYTES = 7;
 
 /**
  * The records of a batch, sorted by offset. Keys and values are views of one buffer. Rejects with a `LimitError`, or
  * with another error if the bytes are damaged.
  */
-export async function readRecords(batch: RecordBatch, largest = LARGEST_BATCH): Promise<readonly LogRecord[]> {
+export async function readRecords(batch: RecordBatch, largest = MAX_UNCOMPRESSED_BYTES): Promise<readonly LogRecord[]> {
   const all = await decompressedRecords(batch, { unpacked: largest });
   // Programs get the parts of uncompressed records as buffers, like the response that they are in.
   const bytes = batch.codec === "none" ? Buffer.from(all.buffer, all.byteOffset, all.length) : all;
@@ -229,7 +229,7 @@ export function decompressedRecords(batch: RecordBatch, limits: Limits): Uint8Ar
 }
 
 function checkCount(bytes: Uint8Array, count: number): Uint8Array {
-  if (count * SMALLEST > bytes.length) throw new MalformedError(`${count} records in ${bytes.length} bytes`);
+  if (count * MIN_RECORD_BYTES > bytes.length) throw new MalformedError(`${count} records in ${bytes.length} bytes`);
   return bytes;
 }
 

@@ -9,7 +9,14 @@ import { greater, partitionText } from "../offsets";
 import { responseFailure } from "../protocol/errors";
 import { MalformedError } from "../protocol/schema";
 import { fetchLocalStart } from "../storage";
-import { type Codec, endOfTransaction, LARGEST_BATCH, type RecordBatch, readBatchesBefore, readRecords } from "./batch";
+import {
+  type Codec,
+  endOfTransaction,
+  MAX_UNCOMPRESSED_BYTES,
+  type RecordBatch,
+  readBatchesBefore,
+  readRecords,
+} from "./batch";
 import { type LogRecord, RecordCursor } from "./record-cursor";
 
 export type Entry = RecordEntry | MarkEntry | UnreadableEntry;
@@ -169,7 +176,7 @@ export function batchFailure(name: PartitionName, batch: RecordBatch, cause: unk
   if (cause instanceof LimitError) {
     return new Failure({
       code: "tooLarge",
-      what: text("{0}: compressed records larger than {1} are not decompressed.", where, size(LARGEST_BATCH)),
+      what: text("{0}: compressed records larger than {1} are not decompressed.", where, size(MAX_UNCOMPRESSED_BYTES)),
       fix: text("Read them with kafka-console-consumer."),
       cause,
     });

@@ -1,6 +1,5 @@
 // The requests that find out who is at the other end of a socket. They name only topics that the user can see, so a
 // broker logs no denial.
-import { groupBy } from "../../../../core/collections/group-by";
 import { buildMetadataRequest, readTopicId, WITHOUT_CREATING } from "../protocol/metadata-request";
 import type { Fields } from "../protocol/schema";
 import type { Channel, Link } from "../transport/link";
@@ -45,11 +44,11 @@ export async function identifyBroker(
 ): Promise<number | undefined> {
   const asked = [...led].map(([id, partition]) => ({ id, ...partition }));
   // After an election, two brokers are on record for a partition, and a request must not name it twice.
-  const current = [...groupBy(asked, ({ topic, index }) => `${topic} ${index}`).values()].flatMap((rivals) =>
+  const current = [...Map.groupBy(asked, ({ topic, index }) => `${topic} ${index}`).values()].flatMap((rivals) =>
     rivals.filter((one) => rivals.every((other) => other === one || other.leaderEpoch < one.leaderEpoch)),
   );
   if (!current.length) return undefined;
-  const topics = [...groupBy(current, ({ topic }) => topic)].map(([name, own]) => ({
+  const topics = [...Map.groupBy(current, ({ topic }) => topic)].map(([name, own]) => ({
     name,
     partitions: own.map((one) => ({ partitionIndex: one.index, currentLeaderEpoch: one.leaderEpoch, timestamp: -1n })),
   }));

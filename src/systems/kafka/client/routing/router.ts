@@ -3,8 +3,7 @@
 // 2. Any other socket must show that it belongs to the same cluster.
 // 3. If that fails, a socket to an address of the profile stands in, if it shows that it is the wanted broker.
 // Proofs hold for one socket, since a load balancer may choose another broker for the next.
-import { setTimeout as sleep } from "node:timers/promises";
-import { throwIfAborted, withDeadline } from "../../../../core/deadline";
+import { pause, withDeadline } from "../../../../core/deadline";
 import { Failure, isFailure, orFailure } from "../../../../core/failure";
 import { text } from "../../../../core/text";
 import type { HostPort } from "../../../kit/fields";
@@ -159,9 +158,9 @@ export class Router {
       identity.judge(await readView(link, channel, identity.compared ?? "all", signal));
     await this.learnTopics(signal);
     let membership = await compare();
-    for (const pause of PAUSES) {
-      if (isMember(membership) || (pause && (membership === "otherId" || foreign.has(address)))) break;
-      await sleep(pause, undefined, { signal }).catch(() => throwIfAborted(signal));
+    for (const pauseMs of PAUSES) {
+      if (isMember(membership) || (pauseMs && (membership === "otherId" || foreign.has(address)))) break;
+      await pause(pauseMs, signal);
       // What is known of the user's cluster may be outdated, too.
       await this.listTopics(signal);
       membership = await compare();

@@ -34,7 +34,7 @@ const MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
 /** milliseconds without data after which a connection with a cancelled request counts as dead */
 const SILENCE = 2_000;
 /** largest number of milliseconds for which a broker may throttle us */
-const LONGEST_THROTTLE = 10_000;
+const MAX_THROTTLE_MS = 10_000;
 
 /** The connections to one broker. A link is never reopened: after an error, a new one replaces it. */
 export class Link {
@@ -142,7 +142,7 @@ export class Link {
         if (!pieces) return new Fields(decode(api.response, bytes, layout));
         return new Fields(await decodeInPieces(api.response, bytes, layout, pieces, signal));
       },
-      throttle: (response) => Math.min(LONGEST_THROTTLE, response.number("throttleTimeMs", 0)),
+      throttle: (response) => Math.min(MAX_THROTTLE_MS, response.number("throttleTimeMs", 0)),
       channel,
     };
   }

@@ -1,6 +1,5 @@
 import { shown } from "../../../../core/bytes";
 import { chunks } from "../../../../core/collections/chunks";
-import { groupBy } from "../../../../core/collections/group-by";
 import type { EditOutcome } from "../../../../core/contract/edit";
 import type { UndoCopy } from "../../../../core/contract/undo";
 import { Failure, isFailure, orFailure } from "../../../../core/failure";
@@ -104,7 +103,7 @@ export async function commitOffsets<T extends NewCommit>(
         ]
       : [],
     failed,
-    left: [...groupBy(left, ({ topic }) => topic)].map(([topic, list]) =>
+    left: [...Map.groupBy(left, ({ topic }) => topic)].map(([topic, list]) =>
       text("Not started in {0}: partition {1}.", topic, formatPartitions(list)),
     ),
     confirmed,
@@ -149,7 +148,7 @@ const unknownText = (id: string, partitions: number): Text =>
   text("It is not known whether the offsets of {0} were reset in {1}.", shown(id), quantity(partitions, "partitions"));
 
 function requestFor(groupId: string, moves: readonly NewCommit[]): Struct {
-  const topics = groupBy(moves, ({ topic }) => topic);
+  const topics = Map.groupBy(moves, ({ topic }) => topic);
   return {
     groupId,
     // Without a member id, the coordinator accepts commits only for a group without members.
@@ -172,7 +171,7 @@ function requestFor(groupId: string, moves: readonly NewCommit[]): Struct {
 
 const buildRemoval = (groupId: string, moves: readonly NewCommit[]): Struct => ({
   groupId,
-  topics: [...groupBy(moves, ({ topic }) => topic)].map(([name, list]) => ({
+  topics: [...Map.groupBy(moves, ({ topic }) => topic)].map(([name, list]) => ({
     name,
     partitions: list.map(({ partition }) => ({ partitionIndex: partition })),
   })),
@@ -195,7 +194,7 @@ const parseErrors = (partitions: readonly Fields[]): ReadonlyMap<number, number>
 
 /** One failure for all partitions of a topic that failed for the same reason. */
 function groupFailures(moves: readonly NewCommit[], errors: Errors): readonly Failure[] {
-  const groups = groupBy(moves, (move) => `${errors(move)} ${move.topic}`);
+  const groups = Map.groupBy(moves, (move) => `${errors(move)} ${move.topic}`);
   return [...groups.values()].flatMap((list) => {
     const [first] = list;
     if (!first) return [];

@@ -1,9 +1,10 @@
 // Moves one offset of a group whose consumers are still running. Kafka takes such a commit only from a member, so this
 // waits until the group is empty.
-import { setTimeout as sleep } from "node:timers/promises";
+
 import { clip, shown } from "../../../../core/bytes";
 import type { EditOutcome, EditPlan, EditStep } from "../../../../core/contract/edit";
 import type { UndoCopy } from "../../../../core/contract/undo";
+import { pause } from "../../../../core/deadline";
 import { Failure, isFailure } from "../../../../core/failure";
 import { count, joinSentences, type Text, text } from "../../../../core/text";
 import { listFirstNames } from "../../../../core/wording/abbreviate-names";
@@ -89,7 +90,7 @@ export async function moveWhenEmpty(
         if (outcome.failed.some((failure) => !(failure instanceof JoinedFailure))) return { ...outcome, changed };
       }
       progress({ text: describeStep(group, planned) });
-      await sleep(POLL_MS, undefined, { signal }).catch(() => {});
+      await pause(POLL_MS, signal).catch(() => {});
     }
   } catch (error) {
     if (!signal.aborted || !isFailure(error)) throw notDone(error, refused);

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../../core/collections/group-by";
 import { joinSentences, type Text, text } from "../../../../core/text";
 import { JAVA_PARTITIONER, murmur2, PARTITIONERS, type Partitioner } from "../../client/partitioner";
 import type { SampledRecord } from "./topic-sample";
@@ -59,7 +58,7 @@ export const placeKey = ({ partitioner, exceptions }: KeyRule, key: Uint8Array, 
 
 function inferPartitioner(partitions: number, sample: readonly SampledRecord[]) {
   const keyed = sample.flatMap(({ key, partition }) => (key ? [{ key, partition }] : []));
-  const byKey = groupBy(keyed, ({ key }) => keyId(key));
+  const byKey = Map.groupBy(keyed, ({ key }) => keyId(key));
   const matching = PARTITIONERS.filter(({ choosePartition }) => {
     const explained = [...byKey.values()].filter((records) =>
       records.some(({ key, partition }) => choosePartition(key, partitions) === partition),

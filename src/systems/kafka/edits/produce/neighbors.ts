@@ -1,5 +1,4 @@
 import { isReadable } from "../../../../core/bytes";
-import { groupBy } from "../../../../core/collections/group-by";
 import { TimeSlice } from "../../../../core/deadline";
 import { size, type Text, text, verbatim } from "../../../../core/text";
 import { nameList } from "../../../../decoders/encode/input-values";
@@ -59,7 +58,7 @@ async function compareFormats(
 ): Promise<readonly Text[]> {
   const neighbors: Shape[] = [];
   for await (const shape of readShapes(context, topic, sample, role)) neighbors.push(shape);
-  const [usual] = [...groupBy(neighbors, ({ kind }) => kind)].find(
+  const [usual] = [...Map.groupBy(neighbors, ({ kind }) => kind)].find(
     ([, shapes]) => shapes.length >= neighbors.length * USUAL_SHARE,
   ) ?? [undefined];
   if (usual === undefined) return [];

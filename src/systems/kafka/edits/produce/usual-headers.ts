@@ -1,5 +1,4 @@
 import { shown } from "../../../../core/bytes";
-import { groupBy } from "../../../../core/collections/group-by";
 import { isDiagnosticHeader } from "../../../../core/frameworks/dead-letters";
 import { type Text, text } from "../../../../core/text";
 import type { NewRecord } from "./record-batch";
@@ -53,7 +52,7 @@ export function describeRepeatedIds(records: readonly RecordContent[]): readonly
 /** The headers that most records have, by name: one of each record. */
 function groupUsualHeaders(records: readonly RecordContent[]): readonly (readonly [string, readonly Header[]])[] {
   const all = records.flatMap(({ headers }) => [...new Map(headers.map((one) => [headerName(one), one])).values()]);
-  return [...groupBy(all, headerName)].filter(
+  return [...Map.groupBy(all, headerName)].filter(
     ([name, headers]) => headers.length >= records.length * USUAL_SHARE && !isOptional(name),
   );
 }

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../../core/collections/group-by";
 import type { InputProblem } from "../../../../core/contract/edit";
 import { TimeSlice } from "../../../../core/deadline";
 import { isFailure } from "../../../../core/failure";
@@ -19,7 +18,7 @@ export async function validateRecordsFile(
   const encoders = new EntryEncoders(problems, signal);
   const stream = new ValueStream(createSeed());
   const slice = new TimeSlice();
-  for (const [name, entries] of groupBy(parseRecordsFile(content, problems), ({ topic }) => topic.name)) {
+  for (const [name, entries] of Map.groupBy(parseRecordsFile(content, problems), ({ topic }) => topic.name)) {
     const source = await openTopic(name).catch((error: unknown) => {
       if (!isFailure(error) || endsAll(error)) throw error;
       for (const span of new Set(entries.map(({ topic }) => topic.span))) problems.add(span, error.what);

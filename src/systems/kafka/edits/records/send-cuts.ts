@@ -1,4 +1,3 @@
-import { groupBy } from "../../../../core/collections/group-by";
 import type { EditOutcome, EditStep } from "../../../../core/contract/edit";
 import { Failure, isFailure } from "../../../../core/failure";
 import { type Text, text } from "../../../../core/text";
@@ -29,7 +28,7 @@ export async function sendCuts(
 ): Promise<EditOutcome> {
   const { name } = planned;
   const topic = await sameTopic(context, planned, notDeleted(name, cuts));
-  const byLeader = [...groupBy(cuts, ({ partition }) => requireLeader(topic, partition))];
+  const byLeader = [...Map.groupBy(cuts, ({ partition }) => requireLeader(topic, partition))];
   const tally = new Tally();
   const done: Cut[] = [];
   await tally.each(
@@ -40,7 +39,7 @@ export async function sendCuts(
       const partitions = own.map(({ partition, newStart }) => ({ partitionIndex: partition, offset: newStart }));
       const fields = { topics: [{ name, partitions }], timeoutMs: context.brokerTimeout };
       const errors = await context.send(leader, "DeleteRecords", fields, (response) => readErrors(response, name));
-      for (const [code, some] of groupBy(own, ({ partition }) => errors.get(partition) ?? NO_RESPONSE)) {
+      for (const [code, some] of Map.groupBy(own, ({ partition }) => errors.get(partition) ?? NO_RESPONSE)) {
         if (code === 0) for (const cut of some) done.push(cut);
         else tally.fail(partitionFailure(code, name, some));
       }

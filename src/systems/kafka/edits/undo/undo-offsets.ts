@@ -1,6 +1,5 @@
 // Brings back the commits that a reset, a skip or the deletion of a group has replaced.
 import { shown } from "../../../../core/bytes";
-import { groupBy } from "../../../../core/collections/group-by";
 import type { EditOutcome, EditStep } from "../../../../core/contract/edit";
 import type { UndoCopy } from "../../../../core/contract/undo";
 import { NO_OUTCOME, ONLY_ADDS, oldValueLoss } from "../../../../core/edits/edit-plan";
@@ -22,13 +21,13 @@ export async function draftOffsetsUndo(
   changes: readonly OffsetChange[],
 ): Promise<EditDraft<KafkaEditContext>> {
   const compared = new Map<string, OffsetComparison>();
-  for (const [id, own] of groupBy(changes, ({ group }) => group))
+  for (const [id, own] of Map.groupBy(changes, ({ group }) => group))
     compared.set(id, await compareOffsets(context, id, own));
   const all = [...compared.values()];
   const undoable = all.flatMap((one) => one.undoable);
   const warnings = all.flatMap((one) => one.warnings);
   if (!undoable.length) throw nothingUndone(warnings);
-  const planned = groupBy(undoable, ({ group }) => group);
+  const planned = Map.groupBy(undoable, ({ group }) => group);
   return {
     question: text(
       "Restore the earlier offsets of {0} in {1}?",

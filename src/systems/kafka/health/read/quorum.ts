@@ -1,5 +1,4 @@
-import { setTimeout as sleep } from "node:timers/promises";
-import { withDeadline } from "../../../../core/deadline";
+import { pause, withDeadline } from "../../../../core/deadline";
 import { Failure, isFailure, orFailure } from "../../../../core/failure";
 import { text } from "../../../../core/text";
 import { CLIENT_SOFTWARE, METADATA_LOG } from "../../client/brokers";
@@ -48,7 +47,7 @@ export class QuorumReader {
     const quorum = await askUntilLed(cluster);
     const isNew = ({ endOffset, caughtUpAt = 0n }: QuorumReplica): boolean => endOffset < 0n || caughtUpAt < 0n;
     if (quorum.epoch === this.epoch || ![...quorum.voters, ...quorum.observers].some(isNew)) return quorum;
-    await sleep(SETTLE_MS, undefined, { signal: cluster.signal });
+    await pause(SETTLE_MS, cluster.signal);
     return askUntilLed(cluster);
   }
 }
@@ -67,7 +66,7 @@ async function seesCommits(cluster: Cluster): Promise<boolean> {
   const first = await offset();
   const end = performance.now() + Math.min(MAX_COMMIT_WAIT_MS, cluster.timeout / 8);
   while (performance.now() < end) {
-    await sleep(RETRY_PAUSE_MS, undefined, { signal: cluster.signal });
+    await pause(RETRY_PAUSE_MS, cluster.signal);
     if ((await offset()) > first) return true;
   }
   return false;
@@ -89,7 +88,7 @@ async function askUntilLed(cluster: Cluster): Promise<Quorum> {
     } catch (error) {
       throw error instanceof MalformedError ? protocolFailure(QUORUM, error) : error;
     }
-    await sleep(RETRY_PAUSE_MS, undefined, { signal: cluster.signal });
+    await pause(RETRY_PAUSE_MS, cluster.signal);
   }
 }
 

@@ -1,13 +1,10 @@
 import type { CommitLog } from "../../../../core/contract/lag-past";
-
-const SECOND = 1_000;
-const MINUTE = 60 * SECOND;
-const HOUR = 60 * MINUTE;
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../../core/time-units";
 
 /** The number of leading times that the rules need. */
 export const ESSENTIAL_TIMES = 16;
 /** A commit that follows a longer pause ends a peak of the lag. */
-const MIN_PAUSE_MS = 20 * SECOND;
+const MIN_PAUSE_MS = 20 * SECOND_MS;
 const MAX_PEAKS = 24;
 const MAX_GROUP_PEAKS = 4;
 
@@ -22,21 +19,21 @@ export function chooseTimes(since: number, until: number, groups: readonly (read
   const from = Math.ceil(Math.max(since, known));
   const every = (step: number, span: number) =>
     Array.from({ length: Math.min(span, until - from) / step }, (_, index) => until - (index + 1) * step);
-  const coarse = 4 * MINUTE * Math.max(1, Math.round((until - from) / HOUR));
+  const coarse = 4 * MINUTE_MS * Math.max(1, Math.round((until - from) / HOUR_MS));
   const times = [
     [from],
-    every(10 * SECOND, MINUTE),
-    every(MINUTE, 10 * MINUTE),
+    every(10 * SECOND_MS, MINUTE_MS),
+    every(MINUTE_MS, 10 * MINUTE_MS),
     every(2 * coarse, Infinity),
     findPeaks(from, groups),
     every(coarse, Infinity),
     every(coarse / 2, Infinity),
-    every(30 * SECOND, 15 * MINUTE),
+    every(30 * SECOND_MS, 15 * MINUTE_MS),
     every(coarse / 4, Infinity),
-    every(30 * SECOND, HOUR),
-    every(10 * SECOND, 15 * MINUTE),
+    every(30 * SECOND_MS, HOUR_MS),
+    every(10 * SECOND_MS, 15 * MINUTE_MS),
     every(coarse / 8, Infinity),
-    every(5 * SECOND, 15 * MINUTE),
+    every(5 * SECOND_MS, 15 * MINUTE_MS),
   ];
   return [...new Set(times.flat().map(Math.floor))].filter((at) => at >= from && at < until);
 }

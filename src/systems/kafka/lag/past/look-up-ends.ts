@@ -1,4 +1,3 @@
-import { groupBy } from "../../../../core/collections/group-by";
 import { TimeSlice } from "../../../../core/deadline";
 import type { Cluster } from "../../client/cluster";
 import { askOffsets, LATEST } from "../../client/offsets";
@@ -28,7 +27,7 @@ export async function lookUpEnds(
   times: readonly number[],
   { lookups, ms, skew }: LookupLimits,
 ): Promise<number> {
-  const byLeader = groupBy(partitions, ({ leader }) => leader);
+  const byLeader = Map.groupBy(partitions, ({ leader }) => leader);
   const done = new Map<number, number>();
   const stopAt = performance.now() + ms * 0.8;
   const slice = new TimeSlice();
@@ -83,7 +82,7 @@ function ask(
   timestamp: bigint,
   take: (facts: PartitionFacts, offset: bigint, stamp: bigint) => void,
 ): Promise<void> {
-  const byTopic = groupBy(partitions, ({ name }) => name.topic);
+  const byTopic = Map.groupBy(partitions, ({ name }) => name.topic);
   const wanted = new Map([...byTopic].map(([topic, some]) => [topic, some.map(({ name }) => name.partition)]));
   return askOffsets(cluster, leader, wanted, { timestamp, isolation: 0 }, (topic) => {
     const byIndex = new Map(byTopic.get(topic)?.map((facts) => [facts.name.partition, facts]));

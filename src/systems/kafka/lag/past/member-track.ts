@@ -1,4 +1,3 @@
-import { groupBy } from "../../../../core/collections/group-by";
 import type { MemberChange, MembersPast } from "../../../../core/contract/lag-past";
 import { type LoggedMember, listMembers, type MemberRecord } from "../member-records";
 
@@ -63,7 +62,7 @@ export class MemberTrack {
     toLocal: (at: number) => number,
   ): MembersPast | undefined {
     // One operation, such as replacing a static member or changing the protocol, writes several records at once.
-    const steps = groupBy(this.entries.toReversed(), ({ at }) => at);
+    const steps = Map.groupBy(this.entries.toReversed(), ({ at }) => at);
     let members: Members = new Map();
     let changes: MemberChange[] = [];
     let latest: Members = members;

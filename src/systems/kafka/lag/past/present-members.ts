@@ -1,4 +1,3 @@
-import { groupBy } from "../../../../core/collections/group-by";
 import type { GroupSample } from "../../../../core/contract/lag";
 import type { Cluster } from "../../client/cluster";
 import { describeGroups } from "../../client/group-details";
@@ -23,7 +22,7 @@ export async function listPresentMembers(
   const settled = groups.filter(({ type = "classic", phase }) => type !== "classic" || phase !== "rebalancing");
   for (const { id, members, phase } of settled) if (members || phase === "empty") note(id, members ?? []);
   const lacking = settled.filter(({ id }) => !present.has(id));
-  const byCoordinator = groupBy(lacking, ({ id }) => findCoordinator(id));
+  const byCoordinator = Map.groupBy(lacking, ({ id }) => findCoordinator(id));
   byCoordinator.delete(-1);
   const describe = async (id: number, inner: Cluster) => {
     for (const [group, described] of await describeGroups(inner, id, byCoordinator.get(id) ?? []))

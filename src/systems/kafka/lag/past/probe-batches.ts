@@ -1,5 +1,4 @@
 // Reads the headers of some batches of the groups' topics. Their records are not decompressed.
-import { groupBy } from "../../../../core/collections/group-by";
 import { TimeSlice } from "../../../../core/deadline";
 import type { Cluster } from "../../client/cluster";
 import { fetchLogs } from "../../client/fetch";
@@ -29,7 +28,7 @@ interface ProbeLimits {
 export async function probeBatches(cluster: Cluster, probes: readonly Probe[], limits: ProbeLimits): Promise<void> {
   let left = limits.bytes;
   const slice = new TimeSlice();
-  const byLeader = groupBy(probes, ({ facts }) => facts.leader);
+  const byLeader = Map.groupBy(probes, ({ facts }) => facts.leader);
   const readLeader = async (leader: number, inner: Cluster) => {
     while (left > 0) {
       const open = (byLeader.get(leader) ?? []).filter(({ offsets }) => offsets.length);

@@ -1,6 +1,5 @@
 // Kafka reads only forwards. So a log is read in slices of offsets, from the last slice to the first, and the batches of
 // each are reversed. In each round, all partitions may read the same number of bytes: a busy one starves no other.
-import { groupBy } from "../../../../core/collections/group-by";
 import { TimeSlice } from "../../../../core/deadline";
 import { type Failure, isFailure } from "../../../../core/failure";
 import { text } from "../../../../core/text";
@@ -102,7 +101,7 @@ export async function readBackwards(cluster: Cluster, scans: readonly LogScan[],
   const isEarlier = ({ log }: LogScan) => log.oldestAt <= limits.since;
   const isActive = (scan: LogScan) =>
     scan.state === "reading" && !scan.failure && (earlierBytes > 0 || !isEarlier(scan));
-  const byLeader = groupBy(scans, ({ leader }) => leader);
+  const byLeader = Map.groupBy(scans, ({ leader }) => leader);
 
   const take = async (scan: LogScan, result: FetchResult | undefined, isFirst: boolean, signal: AbortSignal) => {
     if (typeof result !== "object") scan.state = "unreadable";

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../../core/collections/group-by";
 import type { PastRequest } from "../../../../core/contract/lag";
 import type { CommitLog, MembersPast } from "../../../../core/contract/lag-past";
 import { TimeSlice } from "../../../../core/deadline";
@@ -67,7 +66,7 @@ export async function readLoggedGroups(
   const slice = new TimeSlice();
   const skews: number[] = [];
   const reasons = new Set<Text | undefined>();
-  for (const own of groupBy(read, ({ leader }) => leader).values()) {
+  for (const own of Map.groupBy(read, ({ leader }) => leader).values()) {
     const skew = estimateSkew(
       Array.from(own, ({ log }) => log),
       until,
@@ -95,9 +94,9 @@ export async function readLoggedGroups(
 
 async function openScans(cluster: Cluster, topic: Topic, { groups, isMembersOnly }: PastRequest, ms: number) {
   const place = (id: string) => findGroupPartition(id, topic.partitions.length);
-  const byPartition = groupBy(groups, ({ id }) => place(id));
+  const byPartition = Map.groupBy(groups, ({ id }) => place(id));
   const wanted = topic.partitions.filter(({ index, leader }) => leader >= 0 && byPartition.has(index));
-  const byLeader = groupBy(wanted, ({ leader }) => leader);
+  const byLeader = Map.groupBy(wanted, ({ leader }) => leader);
   const { responses, failures } = await cluster.each(
     byLeader.keys(),
     (leader, inner) => fetchExtents(inner, [{ name: GROUPS_TOPIC, partitions: byLeader.get(leader) ?? [] }]),

@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from "node:timers/promises";
+import { pause } from "../../../../core/deadline";
 import { Failure, type FailureCode, isFailure } from "../../../../core/failure";
 import { text } from "../../../../core/text";
 import type { CallContext, RunCall } from "../../call-context";
@@ -41,6 +41,6 @@ export async function awaitLeader<T>(
       }
     }
     // The next call reports a cancellation.
-    await sleep(PAUSE_MS, undefined, { signal }).catch(() => {});
+    await pause(PAUSE_MS, signal).catch(() => {});
   }
 }

@@ -7,7 +7,12 @@ import { readableEnd } from "../../client/fetch";
 import { needPartition, type PartitionName, withLeader } from "../../client/metadata";
 import { fetchExtents, lesser, needExtent } from "../../client/offsets";
 import { MalformedError } from "../../client/protocol/schema";
-import { decompressedRecords, LARGEST_BATCH, type RecordBatch, readBatchesBefore } from "../../client/records/batch";
+import {
+  decompressedRecords,
+  MAX_UNCOMPRESSED_BYTES,
+  type RecordBatch,
+  readBatchesBefore,
+} from "../../client/records/batch";
 import { batchFailure, PartitionLog, Transactions } from "../../client/records/log";
 import { type LogRecord, RecordCursor } from "../../client/records/record-cursor";
 import { logChanged, skipOffsets } from "../../records/read-page";
@@ -119,7 +124,7 @@ export class CommittedLog {
       return;
     }
     try {
-      const { buffer, byteOffset, length } = await decompressedRecords(batch, { unpacked: LARGEST_BATCH });
+      const { buffer, byteOffset, length } = await decompressedRecords(batch, { unpacked: MAX_UNCOMPRESSED_BYTES });
       this.open = { batch, bytes: new Uint8Array(buffer, byteOffset, length), left: batch.count, at: 0 };
     } catch (error) {
       this.skipUnreadable(batch, error);

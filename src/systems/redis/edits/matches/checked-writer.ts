@@ -4,7 +4,6 @@
 // 2. Change those that pass in one transaction, which the server refuses if any watched key has changed since step 1.
 // 3. After a refusal, begin again with each half, so that a busy or forbidden key does not hold back the others.
 import { chunks } from "../../../../core/collections/chunks";
-import { groupBy } from "../../../../core/collections/group-by";
 import { Failure, isFailure } from "../../../../core/failure";
 import { text } from "../../../../core/text";
 import { endsAll, unsure } from "../../../kit/edits";
@@ -63,11 +62,11 @@ export class CheckedWriter<Key extends KeyTarget> {
 
   async writeAll(keys: readonly Key[], onBatch: (keys: number) => void): Promise<void> {
     const isCluster = this.context.opened.deployment.mode === "cluster";
-    for (const [isUnchecked, own] of groupBy(keys, this.change.passesByName)) {
+    for (const [isUnchecked, own] of Map.groupBy(keys, this.change.passesByName)) {
       // In a cluster, a transaction stays within one slot.
       const findGroup = ({ db, key }: Key) => `${db} ${isCluster && !isUnchecked ? computeSlot(key) : ""}`;
       const size = isUnchecked ? UNCHECKED_AT_ONCE : this.change.batchSize;
-      for (const batch of [...groupBy(own, findGroup).values()].flatMap((group) => chunks(group, size))) {
+      for (const batch of [...Map.groupBy(own, findGroup).values()].flatMap((group) => chunks(group, size))) {
         if (this.isStopped) return;
         await (isUnchecked ? this.writeUnchecked(batch) : this.write(batch));
         onBatch(batch.length);

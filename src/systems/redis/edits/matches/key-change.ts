@@ -1,4 +1,3 @@
-import { groupBy } from "../../../../core/collections/group-by";
 import type { EditOutcome, EditStep } from "../../../../core/contract/edit";
 import { Failure, isFailure } from "../../../../core/failure";
 import { count, plural, type Text, text } from "../../../../core/text";
@@ -56,7 +55,7 @@ function buildOutcome<Key extends KeyTarget>(
     list("differs"),
   ];
   const failed = [...results].flatMap(([{ key }, failure]) => (isFailure(failure) ? { key, failure } : []));
-  for (const group of groupBy(failed, ({ failure }) => failure.message).values())
+  for (const group of Map.groupBy(failed, ({ failure }) => failure.message).values())
     if (group[0]) tally.fail(describeFailure(group[0].failure, nameKeys(group)));
   if (differing.length) tally.warn(describeDiffering(differing.length, nameKeys(differing)));
   const left = keys.length - results.size + failed.filter(({ failure }) => !failure.unconfirmed).length;

@@ -1,6 +1,6 @@
 // Saves and takes back changes of a list's elements. They have no names, and the list may shift at any time.
 import { randomUUID } from "node:crypto";
-import { getOrCreate, groupBy } from "../../../../core/collections/group-by";
+import { getOrCreate } from "../../../../core/collections/group-by";
 import type { UndoNeed } from "../../../../core/contract/undo";
 import { ONLY_ADDS, oldValueLoss } from "../../../../core/edits/edit-plan";
 import { notUndone, noUndo } from "../../../../core/edits/undo";
@@ -124,7 +124,7 @@ async function placeElements(reader: KeyReader, note: NoteOf<"elements">): Promi
       isApproximate ||= found === undefined && window.length > 0 && previous.length + next.length > 0;
       return found ?? Math.min(position, window.length);
     });
-  return { places: groupBy(missing, findGap), window, left, isApproximate };
+  return { places: Map.groupBy(missing, findGap), window, left, isApproximate };
 }
 
 /** Redis inserts only beside a value, which may occur several times. So a marker stands in for the neighbor meanwhile. */

@@ -1,6 +1,5 @@
 // Writes saved keys whose names are free. It is an import that replaces nothing, and keeps the original expiries.
 import { chunks } from "../../../../core/collections/chunks";
-import { groupBy } from "../../../../core/collections/group-by";
 import type { EditOutcome, EditStep } from "../../../../core/contract/edit";
 import type { ImportInput } from "../../../../core/contract/transfer";
 import type { Text } from "../../../../core/text";
@@ -73,7 +72,7 @@ export async function selectFree(
   left: LeftAlone,
 ): Promise<readonly ListedKey[]> {
   const free: ListedKey[] = [];
-  for (const [db, own] of groupBy(keys, (key) => key.db))
+  for (const [db, own] of Map.groupBy(keys, (key) => key.db))
     for (const part of chunks(own, KEYS_AT_ONCE)) {
       const names = part.map(({ key }) => key.toString("latin1"));
       const existing = await findExisting(context, db, names);

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../../core/collections/group-by";
 import type { NodeSample, QuorumMember } from "../../../../core/contract/health";
 import { known } from "../../../kit/health";
 import { computeLag } from "../replicas";
@@ -22,7 +21,7 @@ export interface ShardReplica extends Pick<QuorumMember, "id" | "lag"> {
 
 /** In the order of their slots. */
 export function buildShards(members: readonly Member[]): readonly Shard[] {
-  const replicas = groupBy(
+  const replicas = Map.groupBy(
     members.filter((member) => !isMaster(member)),
     ({ masterKey }) => masterKey,
   );

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../../core/collections/group-by";
 import type { FeedSink, Words } from "../../../../core/contract/lock-feed";
 import { Failure } from "../../../../core/failure";
 import { text } from "../../../../core/text";
@@ -77,7 +76,7 @@ export class CallFilter {
 
   /** A call has one database, but a script or transaction can select others. */
   private passInner(group: LineGroup, at: number, lines: readonly MonitorLine[]): void {
-    for (const [database, own] of groupBy(lines, (line) => line.database))
+    for (const [database, own] of Map.groupBy(lines, (line) => line.database))
       this.pass(group, at, database, own.map(toWords));
   }
 

@@ -3,10 +3,11 @@
 // 2. It waits in `time-merge.ts` until `master-feed.ts` knows that no server has an earlier one.
 // 3. `call-filter.ts` asks the sink. That comes last, because what a sink wants depends on the calls before.
 // The keys that the sink is in doubt about are read by `state-reader.ts`, and their states wait in the same merge.
+
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import type { FeedEvent, FeedSink, LockFeed } from "../../../../core/contract/lock-feed";
 import type { SessionContext } from "../../../../core/contract/system";
-import { abortFailure, throwIfAborted } from "../../../../core/deadline";
+import { abortFailure, pause, throwIfAborted } from "../../../../core/deadline";
 import { asFailure, Failure } from "../../../../core/failure";
 import { joinSentences, text } from "../../../../core/text";
 import { databaseIn } from "../../client/servers";
@@ -118,7 +119,7 @@ export class RedisLockFeed implements LockFeed {
 
   private async keepConfirming(master: MasterFeed): Promise<void> {
     while (master.isRunning) {
-      await sleep(PROGRESS_INTERVAL_MS, undefined, { signal: this.stopped.signal, ref: false });
+      await pause(PROGRESS_INTERVAL_MS, this.stopped.signal, { ref: false });
       await this.confirm([master], false);
     }
   }
@@ -131,7 +132,7 @@ export class RedisLockFeed implements LockFeed {
 
   private async keepReading(master: MasterFeed): Promise<void> {
     while (master.isRunning) {
-      await sleep(READ_INTERVAL_MS, undefined, { signal: this.stopped.signal, ref: false });
+      await pause(READ_INTERVAL_MS, this.stopped.signal, { ref: false });
       await this.readDoubts(master);
     }
   }

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../../core/collections/group-by";
 import type { FeedEvent, RecordedKey } from "../../../../core/contract/lock-feed";
 import type { SessionContext, Values } from "../../../../core/contract/system";
 import { asFailure, Failure, isFailure, orFailure } from "../../../../core/failure";
@@ -93,7 +92,7 @@ export class MasterFeed {
     return this.enqueue(async () => {
       for (const feed of this.nodes) {
         const own = keys.filter(({ node }) => node === feed.node.hostPort);
-        for (const [database, group] of groupBy(own, (key) => key.database)) {
+        for (const [database, group] of Map.groupBy(own, (key) => key.database)) {
           const names = group.map(({ key }) => key);
           // A user may be allowed to monitor a database, but not to select it. `check` notices a lost server.
           const states = await feed

@@ -1,5 +1,4 @@
 import { shown } from "../../../../core/bytes";
-import { groupBy } from "../../../../core/collections/group-by";
 import { isComplete } from "../../../../core/coverage";
 import { count, plural, type Text, text, verbatim } from "../../../../core/text";
 import type { Change } from "../../../../features/changes/change";
@@ -111,7 +110,7 @@ const FIRST_SOURCES = 3;
 
 export function buildRows({ groups, hinted, isOneGroup, isWhole }: Selection, context: RowContext): Row[] {
   const { write } = context;
-  const sources = new Map(groupBy(context.consumed, ({ address }) => toPlaceId(address)));
+  const sources = new Map(Map.groupBy(context.consumed, ({ address }) => toPlaceId(address)));
   const changed = groups.flatMap((selected) => {
     const { id, rows, matches, group } = selected;
     const names = dropSharedStart([...rows.values()].map((change) => formatShortName(change, group)));

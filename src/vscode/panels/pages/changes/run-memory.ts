@@ -1,6 +1,6 @@
-import { setTimeout as delay } from "node:timers/promises";
 import { LAST_RESULT_KEY } from "../../../../connections/stored";
 import { connectionAddress, containsAddress, parseAddress } from "../../../../core/address";
+import { pause } from "../../../../core/deadline";
 import type { JudgedReport } from "../../../../features/changes/judge";
 import type { CurrentMark } from "../../../../observer/changes/current-mark";
 import type { Mark } from "../../../../observer/changes/mark";
@@ -17,7 +17,7 @@ import type { RunContext } from "./run-context";
 
 /** What outlasts a comparison: its result for after a reload, and which places keep changing without a run. */
 export class RunMemory {
-  readonly busy = new BusyWatch((ms, signal) => delay(ms, undefined, { signal }).catch(() => {}));
+  readonly busy = new BusyWatch((ms, signal) => pause(ms, signal).catch(() => {}));
   private kept: LastResult | undefined;
   private readonly stored = new WeakSet<JudgedReport>();
 

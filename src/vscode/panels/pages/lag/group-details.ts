@@ -1,5 +1,4 @@
 import { shown } from "../../../../core/bytes";
-import { groupBy } from "../../../../core/collections/group-by";
 import { duration, type LocaleContext, type Text, text } from "../../../../core/text";
 import { explainDeadLetters } from "../../../../core/wording/dead-letter-text";
 import { isStoppedGroup } from "../../../../features/lag/group-text";
@@ -87,7 +86,7 @@ function listNotes(group: GroupLag, { button }: Cause, write: TableWriter): read
   const others = verdicts.filter(({ state }) => state !== verdict.state && isTrouble(VERDICT[state].tone));
   return [
     ...line(group.checked?.text, "muted"),
-    ...[...groupBy(others, ({ state }) => state)].flatMap(([state, [first]]) =>
+    ...[...Map.groupBy(others, ({ state }) => state)].flatMap(([state, [first]]) =>
       line(first?.text, VERDICT[state].tone, first),
     ),
     ...line([verdict, ...verdicts].find(({ warning }) => warning)?.warning, "error"),

@@ -1,5 +1,4 @@
 import { shown } from "../../../../core/bytes";
-import { groupBy } from "../../../../core/collections/group-by";
 import { text } from "../../../../core/text";
 import type { GroupStory, TrendPoint } from "../../../../features/lag/past/story";
 import type { GroupLag, PartitionLag } from "../../../../features/lag/snapshot";
@@ -89,7 +88,7 @@ function addLines({ trend, partitions }: GroupLag, story: readonly TrendPoint[],
   const points = [...new Map(all.map((point) => [point.at, point])).values()].sort((one, other) => one.at - other.at);
   // No line enters the time in which the total is unknown.
   const times = points.map(({ at, lag }) => (lag === null ? Number.NaN : at));
-  const byTopic = groupBy(partitions, (partition) => partition.sample.topic);
+  const byTopic = Map.groupBy(partitions, (partition) => partition.sample.topic);
   const lines = byTopic.size > 1 ? topicLines(byTopic, times) : partitionLines(partitions, times);
   return lines.length > 1 ? { points, lines } : undefined;
 }

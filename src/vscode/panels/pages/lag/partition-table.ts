@@ -1,5 +1,4 @@
 import { shown } from "../../../../core/bytes";
-import { groupBy } from "../../../../core/collections/group-by";
 import type { GroupSample, MemberSample, PartitionSample } from "../../../../core/contract/lag";
 import { count, type LocaleContext, plural, type Text, text, verbatim } from "../../../../core/text";
 import { inSense } from "../../../../core/wording/in-sense";
@@ -45,7 +44,7 @@ export function partitionTable(group: GroupLag, reader: LocaleContext): Section 
   const { partitions, sample } = group;
   const write = new TableWriter(reader);
   const owners = new Map((sample.members ?? []).map((member) => [member.id, member]));
-  const byTopic = groupBy(partitions, (partition) => partition.sample.topic);
+  const byTopic = Map.groupBy(partitions, (partition) => partition.sample.topic);
   return write.table(
     "partitions",
     text("Topics and Partitions"),

@@ -1,5 +1,5 @@
 // How the bugs in the use of locks are named, counted and explained, in both tabs and in the status bar.
-import { getOrCreate, groupBy } from "../../../../core/collections/group-by";
+import { getOrCreate } from "../../../../core/collections/group-by";
 import { clockTime, joinSentences, joinWithComma, plural, type Text, text } from "../../../../core/text";
 import type { HoldRule, LockFinding } from "../../../../features/locks/recording/snapshot";
 import { findHoldLevel } from "../../../../features/rules/catalog";
@@ -44,7 +44,7 @@ export function selectFindings(
 ): readonly LockFinding[] {
   if (!findings.length) return findings;
   const index = getOrCreate(indexes, findings, () =>
-    groupBy(
+    Map.groupBy(
       findings.flatMap((finding) => finding.locks.map(({ id }) => ({ id, finding }))),
       ({ id }) => id,
     ),

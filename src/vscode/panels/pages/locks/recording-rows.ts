@@ -1,5 +1,5 @@
 import { shown } from "../../../../core/bytes";
-import { groupBy, indexBy } from "../../../../core/collections/group-by";
+import { indexBy } from "../../../../core/collections/group-by";
 import { gapText } from "../../../../core/coverage";
 import { paragraph } from "../../../../core/failure";
 import { count, joinWithComma, plural, type Text, text } from "../../../../core/text";
@@ -103,7 +103,7 @@ function writeRow(recording: Recording, { row, parent }: ListedRow, write: Table
   const findings = listRowFindings(recording, row);
   const state = findings[0] && findingWord(findings[0]);
   const problems = findings.filter((finding, index) => index === 0 || needsAttention(finding));
-  const words = [...groupBy(problems, ({ rule }) => rule).values()].flatMap(([first]) =>
+  const words = [...Map.groupBy(problems, ({ rule }) => rule).values()].flatMap(([first]) =>
     first ? findingWord(first).word : [],
   );
   const expired = findings.find((finding) => finding.overrunMs !== undefined && needsAttention(finding));

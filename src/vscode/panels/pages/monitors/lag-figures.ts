@@ -1,5 +1,6 @@
 import type { GroupSample, PartitionSample, Problem } from "../../../../core/contract/lag";
 import { count, duration, plural, type Text, text } from "../../../../core/text";
+import { HOUR_MS, MINUTE_MS } from "../../../../core/time-units";
 import { getDeadLetters } from "../../../../features/lag/dead-letters";
 import { isMemberless } from "../../../../features/lag/facts";
 import { countFailedJobs } from "../../../../features/lag/job-rows";
@@ -113,15 +114,12 @@ export function rowWords(group: GroupLag): Text {
   return text("{0} · {1}", verdictWords(verdict), text("{0} failed", count(failed)));
 }
 
-const MINUTE = 60_000;
-const HOUR = 60 * MINUTE;
-
 /** Like `rowWords`, but with the age of a plain stall: "Stalled for 17 min". It is rounded down to fit its column. */
 export function cellWords(group: GroupLag): Text {
   const words = rowWords(group);
   const { stalledFor, isLowerBound } = group.verdict;
   if (words !== VERDICT.STALLED.word || !stalledFor) return words;
-  const unit = [HOUR, MINUTE].find((ms) => stalledFor >= ms) ?? 1;
+  const unit = [HOUR_MS, MINUTE_MS].find((ms) => stalledFor >= ms) ?? 1;
   const age = duration(stalledFor - (stalledFor % unit));
   return text("Stalled for {0}", isLowerBound ? text("≥ {0}", age) : age);
 }

@@ -2,7 +2,6 @@
 
 import type { Problem } from "../../../../connections/profile";
 import { clip } from "../../../../core/bytes";
-import { groupBy } from "../../../../core/collections/group-by";
 import { count, plural, type Text, text } from "../../../../core/text";
 import { abbreviateNames } from "../../../../core/wording/abbreviate-names";
 import { formatCause } from "../../../../features/lag/causes/cause";
@@ -48,10 +47,10 @@ export function buildAttention(
   const { connections } = snapshot;
   const concerns = connections.flatMap(listConcerns).sort(worstFirst);
   const toPlace = ({ topic, connection }: Concern) => `${topic} ${connection.name}`;
-  const kinds = [...groupBy(concerns, (one) => `${one.state} ${toPlace(one)}`).values()];
+  const kinds = [...Map.groupBy(concerns, (one) => `${one.state} ${toPlace(one)}`).values()];
   // A line about one more finding takes as much room as that finding.
   const omitted = new Set(kinds.flatMap((own) => (own.length > MAX_OF_KIND + 1 ? own.slice(MAX_OF_KIND) : [])));
-  const further = [...groupBy([...omitted], toPlace).values()];
+  const further = [...Map.groupBy([...omitted], toPlace).values()];
   const isAmbiguous = ({ connection: { system }, topic }: Concern) =>
     topic !== "health" && connections.filter(({ connection }) => connection.system === system).length > 1;
   const findings = problems.length + concerns.length;

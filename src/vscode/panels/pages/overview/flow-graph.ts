@@ -2,7 +2,6 @@
 
 import { child, connectionAddress, shownPath } from "../../../../core/address";
 import { shown } from "../../../../core/bytes";
-import { groupBy } from "../../../../core/collections/group-by";
 import type { LagKind } from "../../../../core/contract/lag";
 import type { RouteEnd } from "../../../../core/contract/overview";
 import { classifyName } from "../../../../core/frameworks/dead-letters";
@@ -135,7 +134,7 @@ const ADD_ROW: Readonly<Record<LagKind, (graph: FlowGraph, group: GroupLag, over
       ...locate("lag", overview.connection, sample.id),
     }));
     const read = partitions.filter((one) => one.verdict.state !== "LEFT" && one.sample.problem?.kind !== "deleted");
-    for (const [topic, own] of groupBy(read, (one) => one.sample.topic)) {
+    for (const [topic, own] of Map.groupBy(read, (one) => one.sample.topic)) {
       const isAffected = verdict.topic === undefined || own.some((one) => one.verdict.state === verdict.state);
       const tone = isAffected ? findTrouble(group) : undefined;
       graph.arrows.push({ from: addTopic(graph, topic, overview), to, meaning: "read", tone });

@@ -1,5 +1,4 @@
 // The block “Who reads what”: a picture for each connection that has topics, streams or queues.
-import { groupBy } from "../../../../core/collections/group-by";
 import { joinSentences, joinWithComma, plural, type Text, text } from "../../../../core/text";
 import type { LagSnapshot } from "../../../../features/lag/snapshot";
 import type { ConnectionOverview } from "../../../../observer/overview/snapshot";
@@ -89,7 +88,7 @@ function writeBox(
   const { name, kind, icon, value, trend, ...destination } = describe();
   const nameAll = (ids: readonly string[]) =>
     ids.flatMap((one) => boxes.get(one)?.describe().name ?? []).reduce(joinWithComma);
-  const outgoing = groupBy(
+  const outgoing = Map.groupBy(
     arrows.filter(({ from }) => from === id),
     ({ meaning }) => meaning,
   );
@@ -119,7 +118,7 @@ function noteOmitted(
   write: TableWriter,
 ): Sentence[] {
   const omitted = [...all.boxes.values()].filter(({ id }) => !shown.boxes.has(id));
-  const roles = groupBy(omitted, ({ role }) => role);
+  const roles = Map.groupBy(omitted, ({ role }) => role);
   const counts = [...roles].flatMap(([role, own]) => COUNTS[role]?.(own.length) ?? []);
   if (!counts.length) return [];
   const [name, amounts] = [connectionLabel(connection), counts.reduce(joinWithComma)];

@@ -1,6 +1,5 @@
 // The Overview of a profile: its heading, and its blocks.
 import type { Problem, Profile } from "../../../../connections/profile";
-import { groupBy } from "../../../../core/collections/group-by";
 import { type LocaleContext, text } from "../../../../core/text";
 import { abbreviateNames } from "../../../../core/wording/abbreviate-names";
 import { HEALTH_STATES } from "../../../../features/health/snapshot";
@@ -56,7 +55,7 @@ const DISCONNECTED: StateWord = { word: text("Disconnected"), tone: "muted" };
 
 /** "Degraded: Kafka", "Available: Redis, HDFS", the worst first. */
 function listStates(connections: readonly ConnectionOverview[], write: TableWriter): Fact[] {
-  const byState = groupBy(connections, (one) => {
+  const byState = Map.groupBy(connections, (one) => {
     const health = getHealth(one);
     return isDisconnected(one) ? DISCONNECTED : health?.isUnread ? UNREAD : health && STATES[health.level];
   });

@@ -1,6 +1,5 @@
 // The block “Recently ended”: the trouble of the last hour that is over, and how much of that hour is known.
 import { clip } from "../../../../core/bytes";
-import { groupBy } from "../../../../core/collections/group-by";
 import type { Connection } from "../../../../core/contract/system";
 import { age, clockTime, count, joinSentences, plural, type Text, text } from "../../../../core/text";
 import { abbreviateNames } from "../../../../core/wording/abbreviate-names";
@@ -45,7 +44,7 @@ const PAGES: Readonly<Record<EndedTrouble["kind"], Page>> = {
 export function buildRecent(connections: readonly ConnectionOverview[], write: TableWriter): Block | undefined {
   const watched = connections.flatMap(({ recent }) => recent?.watchedSince ?? []);
   if (!watched.length) return undefined;
-  const kinds = connections.flatMap((one) => [...groupBy(listEntries(one), ({ worst }) => worst.kind).values()]);
+  const kinds = connections.flatMap((one) => [...Map.groupBy(listEntries(one), ({ worst }) => worst.kind).values()]);
   const isAmbiguous = ({ system }: Connection) =>
     connections.filter(({ connection }) => connection.system === system).length > 1;
   const cards = kinds
@@ -69,7 +68,7 @@ const weigh = ({ rule, from, to }: EndedTrouble): number => (rule === "lag-data-
 /** The worst incident of each subject, newest first. */
 function listEntries({ connection, recent }: ConnectionOverview): Entry[] {
   const sorted = (recent?.ended ?? []).toSorted((one, other) => weigh(other) - weigh(one) || other.to - one.to);
-  return [...groupBy(sorted, ({ kind, id }) => `${kind} ${id}`).values()]
+  return [...Map.groupBy(sorted, ({ kind, id }) => `${kind} ${id}`).values()]
     .flatMap(([worst, ...rest]) => (worst ? { connection, worst, others: rest.length } : []))
     .sort((one, other) => other.worst.to - one.worst.to);
 }
@@ -125,7 +124,7 @@ function describeKnown(connections: readonly ConnectionOverview[], watchedSince:
   const longer = pasts.filter(({ since }) => since < watchedSince - MIN_LONGER_MS);
   const formatPeriod = (since: number) =>
     since > start ? text("since {0}", clockTime(since)) : text("for the last hour");
-  const ofLag = [...groupBy(longer, ({ since }) => Math.max(since, start))].map(([since, own]) =>
+  const ofLag = [...Map.groupBy(longer, ({ since }) => Math.max(since, start))].map(([since, own]) =>
     text("Past lag in {0} is known {1}.", own.map(({ name }) => name).join(", "), formatPeriod(since)),
   );
   const known = longer.length

@@ -5,6 +5,7 @@ import type { Address } from "../../../../core/address";
 import type { System } from "../../../../core/contract/system";
 import { gapText } from "../../../../core/coverage";
 import { plural, type Text, text } from "../../../../core/text";
+import { MINUTE_MS } from "../../../../core/time-units";
 import { parseField } from "../../../../features/search/fields";
 import { compileFilter } from "../../../../features/search/filter";
 import { exportedHits } from "../../../../observer/exports/hit-export";
@@ -27,8 +28,6 @@ import { FIRST_TAB } from "./page/page-search";
 import { readAll } from "./reading/read-all";
 import type { PlacesSnapshot } from "./reading/snapshot";
 import { exportCoverage } from "./rows/search-view";
-
-const MINUTE_MS = 60_000;
 
 export function jobCommands(
   context: FeatureContext,

@@ -22,8 +22,8 @@ import type { UsageSum } from "../../../../features/usage/usage-sum";
 import {
   EXPIRY,
   findExpiryBucket,
-  LONGEST_TTL,
   MEASURES,
+  NO_EXPIRY_SORT_KEY,
   type UsageTable,
 } from "../../../../features/usage/usage-table";
 import type { UsageSnapshot } from "../../../../features/usage/usage-task";
@@ -247,7 +247,7 @@ function keyRow(table: UsageTable, index: number, write: TableWriter): Row {
       type: shown(type),
       bytes: figure(bytes, size),
       length: figure(length, count),
-      ttl: ttl === -1 ? write.cell(text("never"), { tone: "muted", sort: LONGEST_TTL }) : figure(ttl, duration),
+      ttl: ttl === -1 ? write.cell(text("never"), { tone: "muted", sort: NO_EXPIRY_SORT_KEY }) : figure(ttl, duration),
       idle: figure(idle, duration),
     },
     facets: { type: [type], ttl: ttl === undefined ? [] : [`${findExpiryBucket(ttl)}`] },

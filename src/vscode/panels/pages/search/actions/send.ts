@@ -1,6 +1,5 @@
 import { l10n, type QuickPickItem, window } from "vscode";
 import { child } from "../../../../../core/address";
-import { groupBy } from "../../../../../core/collections/group-by";
 import type { SearchHit } from "../../../../../core/contract/search";
 import type { ImportOptions } from "../../../../../core/contract/transfer";
 import { hasCode, isFailure } from "../../../../../core/failure";
@@ -27,7 +26,7 @@ export async function sendMatches(
 ): Promise<void> {
   const sources = checked ?? places.filter(({ hits }) => hits.some(({ item }) => item.facts.has("offset")));
   const addresses = sources.map(({ address }) => address);
-  for (const [first, ...others] of groupBy(addresses, (one) => context.services.observer.connection(one)).values())
+  for (const [first, ...others] of Map.groupBy(addresses, (one) => context.services.observer.connection(one)).values())
     if (first && selectMatches)
       await sendAgain(context, { ...(!checked && selectMatches(first)), places: [first, ...others] });
 }

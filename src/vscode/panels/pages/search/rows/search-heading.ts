@@ -1,5 +1,4 @@
 import { type Address, parseAddress, shownPath } from "../../../../../core/address";
-import { groupBy } from "../../../../../core/collections/group-by";
 import type { PlaceOffer } from "../../../../../core/contract/place-page";
 import { count, type Text, text, verbatim } from "../../../../../core/text";
 import type { Sessions } from "../../../../../observer/sessions";
@@ -67,7 +66,7 @@ function listFacts(write: TableWriter, sessions: Sessions, { places, unit }: Pla
     ];
   }
   const withHits = places.filter(({ hits }) => hits.length > 0);
-  return [...groupBy(withHits, ({ address }) => findUnit(sessions, [address]))]
+  return [...Map.groupBy(withHits, ({ address }) => findUnit(sessions, [address]))]
     .slice(0, MAX_FACTS)
     .map(([own, all]) => write.fact(getUnitWords(own).count(all.reduce((sum, { hits }) => sum + hits.length, 0))));
 }

@@ -1,6 +1,6 @@
 // Writes the list of what may be sent to each system into docs/reference/safety.md, as the systems declare it.
-import { systems } from "../src/systems/index";
-import { MAY_EDIT } from "../src/systems/kit/allowed";
+import { systems } from "../../src/systems/index";
+import { MAY_EDIT } from "../../src/systems/kit/allowed";
 
 const BEGIN = "<!-- allowed: written by npm run manifest -->";
 const END = "<!-- /allowed -->";

@@ -1,6 +1,6 @@
 // What schema files contribute. Their code is in `src/vscode/schemas/`.
-import { systems } from "../src/systems/index";
-import { type Entry, ID, item, viewId } from "./manifest-entry";
+import { systems } from "../../src/systems/index";
+import { type Entry, ID, item, viewId } from "./entry";
 
 const ON_FILES = ["checkSchema", "registerSchema"];
 /** Only the offer for a missing subject runs this command. */

@@ -1,8 +1,8 @@
 // The default keybindings.
-import { systems } from "../src/systems/index";
-import { CONSOLE_KEY } from "./manifest-console";
-import { type Entry, ID, SINGLE_TREE, viewId } from "./manifest-entry";
-import { IN_PREVIEW } from "./manifest-features";
+import { systems } from "../../src/systems/index";
+import { CONSOLE_KEY } from "./console";
+import { type Entry, ID, SINGLE_TREE, viewId } from "./entry";
+import { IN_PREVIEW } from "./features";
 
 /** The keys of the trees by command, as in VS Code's Explorer. The commands are in `src/vscode/commands/key-commands.ts`. */
 export const TREE_KEYS: Readonly<Record<string, Entry>> = {

@@ -1,6 +1,6 @@
 // Gives the buttons of rows commands of their own. `toButtonId` says why.
-import { toButtonId } from "../src/vscode/tree/lost-rows";
-import type { Entry } from "./manifest-entry";
+import { toButtonId } from "../../src/vscode/tree/lost-rows";
+import type { Entry } from "./entry";
 
 const ROWS = "view/item/context";
 

@@ -1,6 +1,6 @@
 // The submenus of rows, which keep each menu at ten entries or fewer. test/row-menus.test.ts counts them.
-import { COPIES, CROWDED, RARE, toVerb } from "../src/vscode/row-actions/submenus";
-import { type Entry, ID } from "./manifest-entry";
+import { COPIES, CROWDED, RARE, toVerb } from "../../src/vscode/row-actions/submenus";
+import { type Entry, ID } from "./entry";
 
 const ROWS = "view/item/context";
 const COPY = `${ID}.copy`;

@@ -1,4 +1,4 @@
-import type { System } from "../src/core/contract/system";
+import type { System } from "../../src/core/contract/system";
 
 /** The beginning of the ids of all commands, views and settings. */
 export const ID = "clusterObserver";

@@ -1,5 +1,5 @@
 // What the Redis console contributes. Its code is in `src/vscode/console/`.
-import { systems } from "../src/systems/index";
+import { systems } from "../../src/systems/index";
 import {
   CONSOLE_LANGUAGE,
   OPEN_CONSOLE,
@@ -7,9 +7,9 @@ import {
   RUN_LINES,
   RUN_LUA_FILE,
   SELECT_TARGET,
-} from "../src/vscode/console/console-ids";
-import { TEXT_CHANGES } from "../src/vscode/documents/save-settings";
-import { type Entry, ID, item, viewId } from "./manifest-entry";
+} from "../../src/vscode/console/console-ids";
+import { TEXT_CHANGES } from "../../src/vscode/documents/save-settings";
+import { type Entry, ID, item, viewId } from "./entry";
 
 export const IN_CONSOLE = `editorLangId == ${CONSOLE_LANGUAGE}`;
 

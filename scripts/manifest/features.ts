@@ -1,7 +1,7 @@
 // The commands and menus of features, on the rows of the systems that offer them.
 
-import type { System } from "../src/core/contract/system";
-import { findFixedPath } from "../src/core/contract/system";
+import type { System } from "../../src/core/contract/system";
+import { findFixedPath } from "../../src/core/contract/system";
 import {
   type Feature,
   features,
@@ -9,9 +9,9 @@ import {
   listFeatureCommands,
   listShortcuts,
   listViewCommands,
-} from "../src/features/features";
-import { systems } from "../src/systems/index";
-import { type Entry, ID, item, SINGLE_TREE, viewId } from "./manifest-entry";
+} from "../../src/features/features";
+import { systems } from "../../src/systems/index";
+import { type Entry, ID, item, SINGLE_TREE, viewId } from "./entry";
 
 const offering = ({ id }: Feature): System[] => systems.filter(({ offers }) => offers?.[id]);
 

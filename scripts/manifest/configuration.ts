@@ -1,16 +1,16 @@
 // The settings of the manifest: the schema of profiles, written from the systems' fields, and plain values.
 
 import { isDeepStrictEqual } from "node:util";
-import { listFieldGroups, nested } from "../src/connections/profile";
-import { decodeSchema, PROFILE_FIELDS } from "../src/connections/profile-fields";
-import type { Field, System, SystemSetting } from "../src/core/contract/system";
-import { type LocaleContext, render, type Text } from "../src/core/text";
-import { features, MAX_SECONDS } from "../src/features/features";
-import { RULE_IDS, RULE_SUMMARIES } from "../src/features/rules/catalog";
-import { RULE_LEVELS } from "../src/features/rules/level";
-import { systems } from "../src/systems/index";
-import { ROUTE_FIELDS } from "../src/systems/kit/connection/route-fields";
-import { type Entry, ID, type Json } from "./manifest-entry";
+import { listFieldGroups, nested } from "../../src/connections/profile";
+import { decodeSchema, PROFILE_FIELDS } from "../../src/connections/profile-fields";
+import type { Field, System, SystemSetting } from "../../src/core/contract/system";
+import { type LocaleContext, render, type Text } from "../../src/core/text";
+import { features, MAX_SECONDS } from "../../src/features/features";
+import { RULE_IDS, RULE_SUMMARIES } from "../../src/features/rules/catalog";
+import { RULE_LEVELS } from "../../src/features/rules/level";
+import { systems } from "../../src/systems/index";
+import { ROUTE_FIELDS } from "../../src/systems/kit/connection/route-fields";
+import { type Entry, ID, type Json } from "./entry";
 
 const VALUE_SCHEMAS: Readonly<Record<Field["type"], Entry>> = {
   text: { type: "string" },

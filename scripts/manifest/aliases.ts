@@ -1,7 +1,7 @@
 // Replaces commands in the palette by their aliases. `toAliasId` says why.
-import words from "../package.nls.json";
-import { toAliasId } from "../src/vscode/command-kit/palette-aliases";
-import { type Entry, ID } from "./manifest-entry";
+import words from "../../package.nls.json";
+import { toAliasId } from "../../src/vscode/command-kit/palette-aliases";
+import { type Entry, ID } from "./entry";
 
 /** The commands that had an alias in a release, and need none now. It stays, hidden, since keybindings may use it. */
 const RETIRED = `

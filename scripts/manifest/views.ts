@@ -1,6 +1,6 @@
 // The sidebar and the walkthrough. Their texts are in package.nls*.json.
-import { systems } from "../src/systems/index";
-import { type Entry, ID, SINGLE_TREE, viewId } from "./manifest-entry";
+import { systems } from "../../src/systems/index";
+import { type Entry, ID, SINGLE_TREE, viewId } from "./entry";
 
 const icon = "media/icons/activity-bar.svg";
 

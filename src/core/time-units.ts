@@ -1,0 +1,5 @@
+export const SECOND_MS = 1_000;
+export const MINUTE_MS = 60 * SECOND_MS;
+export const HOUR_MS = 60 * MINUTE_MS;
+/** The length of 24 hours. A calendar day is shorter or longer when the clocks change. */
+export const DAY_MS = 24 * HOUR_MS;
