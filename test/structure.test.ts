@@ -103,7 +103,7 @@ describe("the editor, its manifest and the command line", () => {
 
   it("name no system, since each declares its rows, commands and URLs", () => {
     const top = join(SRC, "..");
-    const scripts = filesEnding(join(top, "scripts"), ".ts").filter((file) => /manifest[\w-]*\.ts$/.test(file));
+    const scripts = filesEnding(join(top, "scripts"), ".ts").filter((file) => relative(top, file).includes("manifest"));
     const sources = ["vscode", "cli"].flatMap((folder) => filesEnding(join(SRC, folder), ".ts"));
     const naming = [...sources, ...scripts]
       .filter((file) => NAMED.test(readFileSync(file, "utf8").replace(/^\s*(\/\/|\/?\*).*/gm, "")))
