@@ -5,15 +5,14 @@ import { withDeadline } from "../../core/deadline";
 import type { Text } from "../../core/text";
 import { RecentCache } from "../kit/recent-cache";
 import type { Cluster } from "./client/cluster";
-import { protocolFailure } from "./client/failures";
 import type { Groups } from "./client/groups";
 import type { ClusterMetadata } from "./client/metadata";
-import { OffsetGaps } from "./client/offset-gaps";
-import { MalformedError } from "./client/protocol/schema";
+import { explainMalformed } from "./client/protocol/errors";
 import type { Entry } from "./client/records/log";
-import type { Surplus } from "./client/records/newest";
 import type { RecordWindow } from "./live/record-window";
 import type { Round } from "./live/round";
+import type { Surplus } from "./records/newest";
+import { OffsetGaps } from "./records/offset-gaps";
 import { PageCache } from "./records/page-cache";
 import type { RecordDecoder } from "./records/record-decoder";
 import type { Subjects } from "./registry/subjects";
@@ -45,7 +44,7 @@ export const runCalls =
         operation({ ...base, cluster: cluster.with(inner) }),
       );
     } catch (error) {
-      throw error instanceof MalformedError ? protocolFailure(name, error) : error;
+      throw explainMalformed(name, error);
     }
   };
 

@@ -8,7 +8,7 @@ import { partOfBytes } from "../../kit/document-part";
 import { buildPage, compareNames, fixedPage, sliceNames, slicePage } from "../../kit/paging";
 import { RecentCache } from "../../kit/recent-cache";
 import type { RunCall } from "../call-context";
-import { type Acl, fetchAcls } from "../client/acls";
+import { type Acl, fetchAcls } from "./entries";
 import { ACL_FACTS, aclsNode, entryFacts, entryNode, indexNode, isNote, noteNode, selectionNode } from "./nodes";
 import {
   type AclIndex,

@@ -2,7 +2,7 @@ import { type Address, child } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { Fact, Node } from "../../../core/contract/system";
 import { count, plural, type Text, text, verbatim } from "../../../core/text";
-import type { Acl } from "../client/acls";
+import type { Acl } from "./entries";
 import { type AclIndex, type AclSelection, getEntryKey } from "./target";
 
 const LIST = { kind: "kafka.acls", expandable: true, readable: true, role: text("list of ACLs") } as const;

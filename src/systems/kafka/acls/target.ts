@@ -1,7 +1,7 @@
 import { type Address, child, segmentText, shownPath } from "../../../core/address";
 import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
-import type { Acl, AclFilter } from "../client/acls";
+import type { Acl, AclFilter } from "./entries";
 
 const ACLS = "acls";
 /** The longest string of Kafka's protocol. */

@@ -1,15 +1,14 @@
 import type { Server } from "../../../core/contract/server";
-import type { Fact, Values } from "../../../core/contract/system";
+import type { Values } from "../../../core/contract/system";
 import { withDeadline } from "../../../core/deadline";
 import { isFailure, orFailure } from "../../../core/failure";
 import { type Text, text, verbatim } from "../../../core/text";
 import { WrongServer } from "../../kit/announced-nodes";
 import { formatHostPort } from "../../kit/fields";
 import { ANNOUNCED_FIELDS, brokerDestination } from "../fields";
-import { OPERATIONS } from "./acls";
 import { brokerName, type Cluster } from "./cluster";
 import { fetchBrokerConfig } from "./configs";
-import { type Broker, type ClusterMetadata, clusterOperations, fetchMetadata } from "./metadata";
+import { type Broker, type ClusterMetadata, fetchMetadata } from "./metadata";
 import { responseFailure } from "./protocol/errors";
 import releases from "./protocol/releases.json";
 
@@ -174,16 +173,4 @@ export async function announcedServers(cluster: Cluster, values: Values): Promis
     announced: formatHostPort(broker),
     fields: ANNOUNCED_FIELDS,
   }));
-}
-
-export async function clusterRights(cluster: Cluster): Promise<readonly Fact[]> {
-  const operations = await clusterOperations(cluster);
-  return [{ label: text("With the cluster"), value: operationsText(operations) }];
-}
-
-function operationsText(bits: number | "unsupported" | undefined): Text {
-  if (bits === "unsupported") return text("not reported by this version of Kafka");
-  if (bits === undefined) return text("not visible to your user");
-  const allowed = OPERATIONS.filter((_, code) => (bits & (1 << code)) !== 0);
-  return allowed.length ? verbatim(allowed.join(", ")) : text("nothing");
 }

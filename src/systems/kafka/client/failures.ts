@@ -1,10 +1,18 @@
 import { Failure } from "../../../core/failure";
-import { advise, type Message, size, type Text, text } from "../../../core/text";
-import { type DialledServer, explainFault, protocolIn, requestFailure, serverWords } from "../../kit/network-failure";
+import { advise, type Message, size, text } from "../../../core/text";
+import { type DialledServer, explainFault, protocolIn, requestFailure } from "../../kit/network-failure";
 import { MECHANISMS } from "../connection/login-fields";
 import { ANNOUNCED_FIELDS, BROKERS_FIELDS } from "../fields";
 import type { Mechanism } from "./mechanism";
-import { ExpiredTokenError, FrameError, LoginError, MechanismError, SocketClosedError } from "./protocol/errors";
+import {
+  CHECK_BROKERS,
+  ExpiredTokenError,
+  FrameError,
+  LoginError,
+  MechanismError,
+  protocolFailure,
+  SocketClosedError,
+} from "./protocol/errors";
 import { MalformedError } from "./protocol/schema";
 
 export type DialledBroker = DialledServer & { readonly server: Message };
@@ -93,14 +101,6 @@ function mechanismFailure(server: Message, cause: MechanismError): Failure {
       ? text("Set “sasl” to one of: {0}.", choices)
       : text("None of them is supported. Use the port of another listener."),
   });
-}
-
-const CHECK_BROKERS = text("Check that “brokers” points to Kafka, and that no proxy is intercepting requests.");
-
-/** The answer is not one of Kafka's protocol. */
-export function protocolFailure(server: Text | string, cause: Error): Failure {
-  const what = text("{0} sent an invalid Kafka response.", server);
-  return new Failure({ code: "protocol", what, why: serverWords(cause.message), fix: CHECK_BROKERS, cause });
 }
 
 /** kafkajs marks errors of the login by their name, and errors of the protocol by their type. */

@@ -78,16 +78,17 @@ export async function listGroupsAt(
 type Listing = Omit<GroupListing, "coordinator">;
 
 /** milliseconds between requests while a coordinator is loading its groups */
-export const PAUSES: readonly number[] = [50, 100, 200, 400, 800, 1_600, 3_200];
+export const LOADING_PAUSES_MS: readonly number[] = [50, 100, 200, 400, 800, 1_600, 3_200];
 /** milliseconds after connecting in which an empty list may mean that the broker has just started */
-const YOUNG = 60_000;
+const BROKER_STARTUP_MS = 60_000;
 
-const isYoung = (cluster: Cluster, id: number): boolean => Date.now() - (cluster.readySince(id) ?? 0) <= YOUNG;
+const mayBeStarting = (cluster: Cluster, id: number): boolean =>
+  Date.now() - (cluster.readySince(id) ?? 0) <= BROKER_STARTUP_MS;
 
 async function listBrokerGroups(cluster: Cluster, id: number, until: number): Promise<readonly Listing[]> {
   for (let attempt = 0; ; attempt++) {
     let response = await requestListings(cluster, id);
-    if (!response.error && !response.listings.length && isYoung(cluster, id)) {
+    if (!response.error && !response.listings.length && mayBeStarting(cluster, id)) {
       // The second request has the groups that were loaded before the check.
       response = (await isCoordinatorStarting(cluster, id))
         ? { error: ErrorCode.coordinatorLoading, listings: [] }
@@ -95,7 +96,7 @@ async function listBrokerGroups(cluster: Cluster, id: number, until: number): Pr
     }
     const { error, listings } = response;
     if (!error) return listings;
-    const pauseMs = PAUSES[attempt];
+    const pauseMs = LOADING_PAUSES_MS[attempt];
     if (!isLoading(error) || pauseMs === undefined || Date.now() + pauseMs > until)
       throw responseFailure(error, brokerName(cluster, id));
     await pause(pauseMs, cluster.signal);

@@ -21,4 +21,9 @@ export interface Login {
   readonly signal: AbortSignal;
   /** Sends one SASL message and returns the response, both without a length prefix. */
   exchange(message: Buffer): Promise<Buffer>;
+  /** Runs a whole SCRAM exchange, and verifies the broker's signature. */
+  runScram(
+    digest: "SHA256" | "SHA512",
+    credentials: { readonly username: string; readonly password: string },
+  ): Promise<void>;
 }

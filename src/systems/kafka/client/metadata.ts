@@ -3,7 +3,7 @@ import { pause } from "../../../core/deadline";
 import { Failure, hasCode, orFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { compareNames } from "../../kit/paging";
-import type { Cluster } from "./cluster";
+import type { Cluster, Recipient } from "./cluster";
 import { DelayFailure } from "./delays";
 import type { ItemCache } from "./protocol/decode";
 import { ErrorCode, responseFailure } from "./protocol/errors";
@@ -78,7 +78,7 @@ export function partitionsLed(topics: readonly Topic[]): ReadonlyMap<number, num
 }
 
 /** A request for the brokers alone. */
-export const METADATA_OF_NOTHING = buildMetadataRequest([]);
+const METADATA_OF_NOTHING = buildMetadataRequest([]);
 
 /**
  * The brokers and topics of the cluster.
@@ -154,6 +154,27 @@ function readPartition(partition: Fields): Partition {
     inSync: partition.numbers("isrNodes"),
     offline: partition.numbers("offlineReplicas"),
   };
+}
+
+export type TopicIdentity = Pick<Topic, "name" | "id">;
+
+/** What is known to identify a cluster. An absent member is not compared. */
+export interface ExpectedCluster {
+  clusterId?: string;
+  topic?: TopicIdentity;
+}
+
+/** Whether a broker has the expected cluster ID, and knows the expected topic under its ID. */
+export async function isInCluster(
+  cluster: Cluster,
+  broker: Recipient,
+  { clusterId, topic }: ExpectedCluster,
+): Promise<boolean> {
+  const request = buildMetadataRequest(topic ? [topic.name] : []);
+  const response = await cluster.askNode(broker, "Metadata", request, WITHOUT_CREATING);
+  const hasId = clusterId === undefined || response.optionalString("clusterId") === clusterId;
+  const hasTopic = !topic || response.list("topics").some((found) => readTopicId(found) === topic.id);
+  return hasId && hasTopic;
 }
 
 /** Whether the cluster says that there is no such topic. */

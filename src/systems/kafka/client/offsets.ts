@@ -105,6 +105,20 @@ export async function listOffsets(
   return { found, failures };
 }
 
+/** Asks ListOffsets for the first offset on the broker's own disk. Older brokers take it for a time before all records. */
+const EARLIEST_LOCAL = -4n;
+
+/** The first offset that can be read without tiered storage; undefined if the leader does not report it. */
+export async function fetchLocalStart(
+  cluster: Cluster,
+  leader: number,
+  { topic, partition }: PartitionName,
+): Promise<bigint | undefined> {
+  const wanted = [{ name: topic, partitions: [{ index: partition, leader }] }];
+  const { found } = await listOffsets(cluster, wanted, EARLIEST_LOCAL, 0);
+  return found.get(topic)?.get(partition)?.offset;
+}
+
 export class ByLeader {
   private readonly leaders = new Map<number, Map<string, number[]>>();
 

@@ -2,10 +2,8 @@ import { isFailure, orFailure } from "../../../core/failure";
 import type { Cluster } from "./cluster";
 import { fetchTopicConfig } from "./configs";
 import type { PartitionName } from "./metadata";
-import { listOffsets } from "./offsets";
+import { fetchLocalStart } from "./offsets";
 
-/** Asks ListOffsets for the first offset on the broker's own disk. Older brokers take it for a time before all records. */
-const EARLIEST_LOCAL = -4n;
 const POLICY = "cleanup.policy";
 const REMOTE = "remote.storage.enable";
 
@@ -24,15 +22,4 @@ export async function isCompactedAway(
   // Consumers often lack the DescribeConfigs permission.
   const localStart = await fetchLocalStart(cluster, leader, name);
   return localStart !== undefined && localStart <= offset;
-}
-
-/** The first offset that can be read without tiered storage; undefined if the leader does not report it. */
-export async function fetchLocalStart(
-  cluster: Cluster,
-  leader: number,
-  { topic, partition }: PartitionName,
-): Promise<bigint | undefined> {
-  const wanted = [{ name: topic, partitions: [{ index: partition, leader }] }];
-  const { found } = await listOffsets(cluster, wanted, EARLIEST_LOCAL, 0);
-  return found.get(topic)?.get(partition)?.offset;
 }

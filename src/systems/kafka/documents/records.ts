@@ -8,9 +8,9 @@ import type { CallContext } from "../call-context";
 import { needPartition, needTopic, type PartitionName } from "../client/metadata";
 import { fetchExtents, needExtent } from "../client/offsets";
 import { type MarkEntry, PartitionLog, type RecordEntry } from "../client/records/log";
-import { type NewestEntry, newest } from "../client/records/newest";
 import type { Header } from "../client/records/record-cursor";
 import { inBase64, type Json, type JsonObject, Meaning, type Written, writeBytes } from "../records/json";
+import { type NewestEntry, newest } from "../records/newest";
 import { AS_WRITTEN, type Meanings } from "../records/record-decoder";
 
 /** largest number of records in a document, shared among the partitions of a topic */

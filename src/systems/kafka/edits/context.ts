@@ -10,9 +10,15 @@ import { type EditKind, type EditUse, invalid } from "../../kit/edits";
 import { serverWords } from "../../kit/network-failure";
 import type { CallContext, RunCall } from "../call-context";
 import type { Cluster, Recipient } from "../client/cluster";
-import { fetchMetadata, findTopic, type Topic } from "../client/metadata";
+import {
+  type ExpectedCluster,
+  fetchMetadata,
+  findTopic,
+  isInCluster,
+  type Topic,
+  type TopicIdentity,
+} from "../client/metadata";
 import { classifyError, errorName, KINDS_OF_ERRORS, ResponseError } from "../client/protocol/errors";
-import { buildMetadataRequest, readTopicId, WITHOUT_CREATING } from "../client/protocol/metadata-request";
 import type { Fields, Struct } from "../client/protocol/schema";
 import type { Connector } from "../connect/connector";
 import { findSink } from "../connect/edits";
@@ -56,8 +62,6 @@ export interface KafkaEditContext extends Pick<KafkaEditOptions, "connection" | 
   readonly brokerTimeout: number;
 }
 
-export type TopicIdentity = Pick<Topic, "name" | "id">;
-
 export type KafkaEditKind = EditKind<KafkaEditContext>;
 
 /** Opens connections of their own for an edit, and closes them afterwards. */
@@ -97,7 +101,8 @@ export async function withEditContext<T>(
         // Once the broker has answered on this connection, only the change itself can still fail.
         await runCall(signal, async ({ cluster }) => {
           await fetchMetadata(sending.with(cluster.signal), []);
-          await assertCluster(sending.with(cluster.signal), broker, expected);
+          // A change has a new connection, which a tunnel may have led to another cluster than the connections that read.
+          if (!(await isInCluster(sending.with(cluster.signal), broker, expected))) throw new ServerChanged();
         });
         try {
           return await runCall(signal, async ({ cluster }) =>
@@ -112,25 +117,6 @@ export async function withEditContext<T>(
   } finally {
     for (const cluster of clusters.values()) cluster.close();
   }
-}
-
-/** What an edit has read about its cluster. */
-interface ExpectedCluster {
-  clusterId?: string;
-  topic?: TopicIdentity;
-}
-
-/** A change has a new connection, which a tunnel may have led to another cluster than the connections that read. */
-async function assertCluster(
-  sending: Cluster,
-  broker: Recipient,
-  { clusterId, topic }: ExpectedCluster,
-): Promise<void> {
-  const request = buildMetadataRequest(topic ? [topic.name] : []);
-  const response = await sending.askNode(broker, "Metadata", request, WITHOUT_CREATING);
-  const hasId = clusterId === undefined || response.optionalString("clusterId") === clusterId;
-  const hasTopic = !topic || response.list("topics").some((found) => readTopicId(found) === topic.id);
-  if (!hasId || !hasTopic) throw new ServerChanged();
 }
 
 const BROKER_SHARE = 0.7;

@@ -2,8 +2,8 @@ import type { EditOutcome } from "../../../core/contract/edit";
 import { Failure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
 import { invalid } from "../../kit/edits";
-import { fetchMetadata, isInternal, needTopic, type Topic } from "../client/metadata";
-import { type KafkaEditContext, notDone, type TopicIdentity, UncertainFailure } from "./context";
+import { fetchMetadata, isInternal, needTopic, type Topic, type TopicIdentity } from "../client/metadata";
+import { type KafkaEditContext, notDone, UncertainFailure } from "./context";
 
 /** The topic that an edit changes. Internal topics are refused. */
 export async function editableTopic(context: KafkaEditContext, name: string): Promise<Topic> {

@@ -10,7 +10,7 @@ import {
   fetchShareOffsets,
   type GroupCommits,
   type GroupListing,
-  PAUSES,
+  LOADING_PAUSES_MS,
   type TopicCommits,
 } from "../client/groups";
 import { ErrorCode } from "../client/protocol/errors";
@@ -111,7 +111,7 @@ async function again(
   getResponse: (reading: GroupResponses) => Committed | Described | undefined,
 ): Promise<void> {
   let left = readings;
-  for (const pauseMs of PAUSES) {
+  for (const pauseMs of LOADING_PAUSES_MS) {
     if (!left.length) return;
     await ask(left);
     left = left.filter((reading) => {

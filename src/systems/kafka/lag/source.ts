@@ -8,7 +8,14 @@ import { addressIn, type RunCall } from "../call-context";
 import type { Cluster } from "../client/cluster";
 import { type ConfigEntry, fetchTopicConfigs } from "../client/configs";
 import { type GroupListing, type Groups, listGroupsAt, throwIfNobodyResponded } from "../client/groups";
-import { type ClusterMetadata, clusterOperations, fetchMetadata, GROUPS_TOPIC, type Topic } from "../client/metadata";
+import {
+  type ClusterMetadata,
+  clusterOperations,
+  DESCRIBE,
+  fetchMetadata,
+  GROUPS_TOPIC,
+  type Topic,
+} from "../client/metadata";
 import { ErrorCode } from "../client/protocol/errors";
 import { type GroupResponses, givenTopics, groupSample, readGroups } from "./groups";
 import { markJoins, readJoins } from "./joins";
@@ -108,11 +115,6 @@ const SHORT_TIMEOUT = 1_500;
 const SHORT_TIMEOUT_FOR = 60_000;
 const LEGAL = /^[A-Za-z0-9._-]{1,249}$/;
 
-/**
- * The bit of the operation Describe. Only users with this permission for the cluster see all groups. Others see those
- * that they may describe, without any sign that there are more.
- */
-const DESCRIBE = 1 << 8;
 /** All bits, so that there is no warning if the permissions are unknown. */
 const UNKNOWN = -1;
 

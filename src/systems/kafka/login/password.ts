@@ -2,7 +2,6 @@ import type { SessionContext, Values } from "../../../core/contract/system";
 import { text } from "../../../core/text";
 import { fieldList } from "../../kit/fields";
 import type { Mechanism } from "../client/mechanism";
-import { scramLogin } from "../client/transport/kafkajs";
 import { requiredSecret } from "./required-secret";
 
 /** RFC 4616 */
@@ -17,9 +16,9 @@ export const plain = (values: Values, context: SessionContext): Mechanism => ({
 export const scram = (bits: 256 | 512, values: Values, context: SessionContext): Mechanism => ({
   name: `SCRAM-SHA-${bits}`,
   advice: adviceFor(values),
-  async authenticate(login) {
+  async authenticate({ runScram }) {
     const password = await requiredSecret(context, "password");
-    await scramLogin(`SHA${bits}`, { username: String(values.user ?? ""), password }, login);
+    await runScram(`SHA${bits}`, { username: String(values.user ?? ""), password });
   },
 });
 

@@ -13,8 +13,8 @@ import {
   type Topic,
 } from "../client/metadata";
 import { type Extents, fetchExtents, greater, lesser, listOffsets, needExtent } from "../client/offsets";
-import { choosePartition } from "../client/partitioner";
 import { responseFailure } from "../client/protocol/errors";
+import { choosePartition } from "../records/partitioner";
 import type { KafkaTarget } from "../target";
 import type { SearchRange, SearchState } from "./ranges";
 

@@ -29,11 +29,11 @@ import { planSearch, resolveRanges } from "./plan";
 import { isLeft, isUnknown, isWaiting, readCursor, type SearchRange, type SearchState, writeCursor } from "./ranges";
 import { canRead, Scan } from "./scan";
 
-/** milliseconds to wait if leaders have moved */
-const MOMENT = 100;
+/** How long a search waits before it looks up leaders that have moved. */
+const LEADER_MOVE_PAUSE_MS = 100;
 
-/** offsets that are read without asking first, where the caller wants to be asked */
-const MUCH = 10_000_000n;
+/** A search of more offsets than this asks for confirmation first, if its caller wants to be asked. */
+const MAX_UNASKED_OFFSETS = 10_000_000n;
 
 /** Searches the records of topics at the leaders of their partitions, without a group. */
 export class KafkaSearch implements SearchSource {
@@ -58,7 +58,7 @@ export class KafkaSearch implements SearchSource {
     if (request.sink) for (const range of ranges) range.later = undefined;
     if (request.asksFirst && request.cursor === undefined) {
       const waiting = ranges.filter(isWaiting).reduce((sum, { low, high }) => sum + high - low, 0n);
-      if (waiting > MUCH) return askedFirst(call, state, request, waiting);
+      if (waiting > MAX_UNASKED_OFFSETS) return askedFirst(call, state, request, waiting);
     }
     const decoder = request.format ? new RecordDecoder(withFormat(call.decoder, request.format)) : call.decoder;
     const reader = new RecordReader(decoder, cluster.signal);
@@ -162,7 +162,7 @@ async function findLeaders(
   );
   if (!lost.length) return;
   // After a leader has moved, the metadata takes a moment to be up to date.
-  await pause(MOMENT, cluster.signal);
+  await pause(LEADER_MOVE_PAUSE_MS, cluster.signal);
   const { topics } = await fetchMetadata(cluster, [...new Set(lost.map(({ topic }) => topic))]);
   const unknown = new Set(lost.filter(isUnknown));
   for (const range of lost) {

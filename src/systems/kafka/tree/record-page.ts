@@ -16,8 +16,8 @@ import {
 import { type Extents, fetchExtents, greater, lesser, needExtent } from "../client/offsets";
 import { topicWithObservers } from "../client/placement";
 import { type Entry, PartitionLog } from "../client/records/log";
-import { newest } from "../client/records/newest";
 import { appendPage, findStableEnd, getLogId, getWindowKey, prependRows, type RecordRows } from "../live/record-window";
+import { newest } from "../records/newest";
 import { decodeEntries, entryNode } from "./record-nodes";
 import { findGapless, partitionNode } from "./topic-nodes";
 

@@ -8,11 +8,11 @@ import { fetchTopicConfigs } from "../client/configs";
 import { describeGroups } from "../client/group-details";
 import { listGroups } from "../client/groups";
 import { type ClusterMetadata, fetchMetadata, GROUPS_TOPIC, type Topic } from "../client/metadata";
-import { POLICY } from "../client/offset-gaps";
 import { fetchExtents } from "../client/offsets";
 import { withObservers } from "../client/placement";
 import type { ItemCache } from "../client/protocol/decode";
 import type { Round } from "../live/round";
+import { POLICY } from "../records/offset-gaps";
 import type { KafkaTarget } from "../target";
 import { sliceTopics } from "./topic-nodes";
 

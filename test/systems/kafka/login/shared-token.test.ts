@@ -5,6 +5,8 @@ import { bearer } from "../../../../src/systems/kafka/login/bearer";
 import { sharedToken } from "../../../../src/systems/kafka/login/shared-token";
 import { NEVER } from "../../../support/session";
 
+const LOGIN = { host: "b", signal: NEVER, runScram: () => assert.fail("A token needs no SCRAM.") };
+
 describe("a shared token", () => {
   function counting() {
     const state = { now: 0, requests: 0, isDown: false };
@@ -35,7 +37,7 @@ describe("a shared token", () => {
       return Buffer.from('{"status":"invalid_token"}');
     };
     const mechanism = bearer(source, { "oauth.extensions": { logicalCluster: "lkc-1" } });
-    await assert.rejects(mechanism.authenticate({ host: "b", signal: NEVER, exchange }), /invalid_token/);
+    await assert.rejects(mechanism.authenticate({ ...LOGIN, exchange }), /invalid_token/);
     assert.deepEqual(sent, ["n,,|auth=Bearer tk#1|logicalCluster=lkc-1||"]);
     assert.equal(await source.get(), "tk#2");
   });
@@ -43,7 +45,7 @@ describe("a shared token", () => {
   it("ends polling only if a broker rejects a new one, and not one that has expired early", async () => {
     const mechanism = bearer(counting().source, {});
     const logIn = (response: string) =>
-      mechanism.authenticate({ host: "b", signal: NEVER, exchange: async () => Buffer.from(response) });
+      mechanism.authenticate({ ...LOGIN, exchange: async () => Buffer.from(response) });
     const at = { stage: "secured", ssl: false, sasl: true } as const;
     const isFinal = () =>
       logIn("invalid_token").catch((error) => endsPolling(connectionFailure(error, brokerAt("b:1"), at)));

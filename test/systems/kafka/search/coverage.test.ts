@@ -6,7 +6,7 @@ import { verbatim } from "../../../../src/core/text";
 import type { Cluster } from "../../../../src/systems/kafka/client/cluster";
 import { lesser } from "../../../../src/systems/kafka/client/offsets";
 import { PartitionLog } from "../../../../src/systems/kafka/client/records/log";
-import { newest } from "../../../../src/systems/kafka/client/records/newest";
+import { newest } from "../../../../src/systems/kafka/records/newest";
 import { totalAmount } from "../../../../src/systems/kafka/search/coverage";
 import { NEVER, say } from "../../../support/session";
 import { batchOf } from "../client/records/written";

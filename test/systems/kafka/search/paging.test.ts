@@ -6,7 +6,7 @@ import type { SearchFilter, SearchSource } from "../../../../src/core/contract/s
 import { compileFilter } from "../../../../src/features/search/filter";
 import type { Cluster } from "../../../../src/systems/kafka/client/cluster";
 import { PartitionLog } from "../../../../src/systems/kafka/client/records/log";
-import { type Newest, newest } from "../../../../src/systems/kafka/client/records/newest";
+import { type Newest, newest } from "../../../../src/systems/kafka/records/newest";
 import { NEVER } from "../../../support/session";
 import { at } from "../opened";
 import { writeLog } from "./logs";

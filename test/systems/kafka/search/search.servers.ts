@@ -9,7 +9,7 @@ import type { CountOptions } from "../../../../src/api";
 import type { SearchQuery, SearchRequest } from "../../../../src/core/contract/search";
 import type { Session } from "../../../../src/core/contract/system";
 import { compileFilter } from "../../../../src/features/search/filter";
-import { choosePartition } from "../../../../src/systems/kafka/client/partitioner";
+import { choosePartition } from "../../../../src/systems/kafka/records/partitioner";
 import { runJson } from "../../../cli/run-main";
 import { listGroups, withCount } from "../../../support/count";
 import { eventually } from "../../../support/eventually";

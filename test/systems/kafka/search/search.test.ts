@@ -9,7 +9,7 @@ import { Failure } from "../../../../src/core/failure";
 import { text } from "../../../../src/core/text";
 import { compileFilter } from "../../../../src/features/search/filter";
 import { greater } from "../../../../src/systems/kafka/client/offsets";
-import { choosePartition } from "../../../../src/systems/kafka/client/partitioner";
+import { choosePartition } from "../../../../src/systems/kafka/records/partitioner";
 import { NEVER, say } from "../../../support/session";
 import { batchOf, markOf, type Written, withChecksum } from "../client/records/written";
 import { at } from "../opened";

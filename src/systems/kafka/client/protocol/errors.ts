@@ -1,7 +1,9 @@
 import { Failure, type FailureCode } from "../../../../core/failure";
 import { type Text, text, verbatim } from "../../../../core/text";
 import { SEE_CURRENT_STATE } from "../../../../core/wording/advice";
+import { serverWords } from "../../../kit/network-failure";
 import names from "./error-names.json";
+import { MalformedError } from "./schema";
 
 /** Kafka's error codes that are handled here. */
 export const ErrorCode = {
@@ -75,6 +77,18 @@ export function responseFailure(errorCode: number, what: Text, message?: string)
       return new Failure({ code, what: text("{0}: Kafka returned an error.", what), why });
   }
 }
+
+export const CHECK_BROKERS = text("Check that “brokers” points to Kafka, and that no proxy is intercepting requests.");
+
+/** The answer is not one of Kafka's protocol. */
+export function protocolFailure(server: Text | string, cause: Error): Failure {
+  const what = text("{0} sent an invalid Kafka response.", server);
+  return new Failure({ code: "protocol", what, why: serverWords(cause.message), fix: CHECK_BROKERS, cause });
+}
+
+/** Turns a `MalformedError` into a failure that names the server. Any other error is returned unchanged. */
+export const explainMalformed = (server: Text, error: unknown): unknown =>
+  error instanceof MalformedError ? protocolFailure(server, error) : error;
 
 /** An error code of a broker, as the cause of a failure. */
 export class ResponseError extends Error {

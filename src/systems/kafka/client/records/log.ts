@@ -5,10 +5,9 @@ import type { Cluster } from "../cluster";
 import { notDelivered } from "../delays";
 import { type AbortedTransaction, type Fetched, fetchLogs, readableEnd } from "../fetch";
 import type { PartitionName } from "../metadata";
-import { greater, partitionText } from "../offsets";
+import { fetchLocalStart, greater, partitionText } from "../offsets";
 import { responseFailure } from "../protocol/errors";
 import { MalformedError } from "../protocol/schema";
-import { fetchLocalStart } from "../storage";
 import {
   type Codec,
   endOfTransaction,

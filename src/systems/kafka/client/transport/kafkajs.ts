@@ -206,9 +206,22 @@ function explainHandshakes(connection: Connection, requested: string): void {
 const saslOption = (mechanism: Mechanism, host: string, signal: AbortSignal): Sasl => ({
   mechanism: mechanism.name,
   authenticationProvider: (tools) => ({
-    authenticate: () => mechanism.authenticate({ host, signal, exchange: (message) => exchangeSasl(tools, message) }),
+    authenticate: () => mechanism.authenticate(createLogin(tools, host, signal)),
   }),
 });
+
+function createLogin(tools: SaslTools, host: string, signal: AbortSignal): Login {
+  const send: SaslTools["saslAuthenticate"] = async ({ request, response }) => {
+    const received = await exchangeSasl(tools, withoutLength(await request.encode()));
+    return response.parse(await response.decode(withLength(received)));
+  };
+  return {
+    host,
+    signal,
+    exchange: (message) => exchangeSasl(tools, message),
+    runScram: (digest, credentials) => new SCRAM(credentials, host, 0, logger, send, DIGESTS[digest]).authenticate(),
+  };
+}
 
 async function exchangeSasl({ saslAuthenticate }: SaslTools, message: Buffer): Promise<Buffer> {
   try {
@@ -219,19 +232,6 @@ async function exchangeSasl({ saslAuthenticate }: SaslTools, message: Buffer): P
   } catch (error) {
     throw error instanceof Error && error.name === "KafkaJSProtocolError" ? new LoginError(error.message) : error;
   }
-}
-
-/** Runs the SCRAM exchange of kafkajs, which also verifies the broker's signature. */
-export function scramLogin(
-  digest: keyof typeof DIGESTS,
-  credentials: { readonly username: string; readonly password: string },
-  login: Login,
-): Promise<void> {
-  const send: SaslTools["saslAuthenticate"] = async ({ request, response }) => {
-    const received = await login.exchange(withoutLength(await request.encode()));
-    return response.parse(await response.decode(withLength(received)));
-  };
-  return new SCRAM(credentials, login.host, 0, logger, send, DIGESTS[digest]).authenticate();
 }
 
 function withLength(bytes: Buffer): Buffer {

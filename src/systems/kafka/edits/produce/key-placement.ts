@@ -1,5 +1,5 @@
 import { joinSentences, type Text, text } from "../../../../core/text";
-import { JAVA_PARTITIONER, murmur2, PARTITIONERS, type Partitioner } from "../../client/partitioner";
+import { JAVA_PARTITIONER, murmur2, PARTITIONERS, type Partitioner } from "../../records/partitioner";
 import type { SampledRecord } from "./topic-sample";
 
 export interface Placement {

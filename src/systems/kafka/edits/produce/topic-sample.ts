@@ -5,8 +5,8 @@ import type { Cluster } from "../../client/cluster";
 import { isLed, type Partition, type Topic } from "../../client/metadata";
 import { fetchExtents } from "../../client/offsets";
 import { PartitionLog } from "../../client/records/log";
-import { newest } from "../../client/records/newest";
 import type { LogRecord } from "../../client/records/record-cursor";
+import { newest } from "../../records/newest";
 import type { KafkaEditContext } from "../context";
 
 export interface SampledRecord extends LogRecord {

@@ -2,8 +2,7 @@ import type { Failure } from "../../../../core/failure";
 import type { Text } from "../../../../core/text";
 import { probe } from "../../../kit/health";
 import type { Cluster } from "../../client/cluster";
-import { protocolFailure } from "../../client/failures";
-import { MalformedError } from "../../client/protocol/schema";
+import { explainMalformed } from "../../client/protocol/errors";
 
 /** A `probe` whose requests end with it. A malformed response is a failure of this part only. */
 export function probeWith<T>(
@@ -13,7 +12,7 @@ export function probeWith<T>(
 ): Promise<T | Failure> {
   return probe(what, { timeout: () => cluster.timeout }, cluster.signal, (signal) =>
     read(cluster.with(signal)).catch((error: unknown) => {
-      throw error instanceof MalformedError ? protocolFailure(what, error) : error;
+      throw explainMalformed(what, error);
     }),
   );
 }

@@ -4,8 +4,7 @@ import { text } from "../../../../core/text";
 import { CLIENT_SOFTWARE, METADATA_LOG } from "../../client/brokers";
 import type { Cluster } from "../../client/cluster";
 import { fetchBrokerConfig } from "../../client/configs";
-import { protocolFailure } from "../../client/failures";
-import { classifyError, responseFailure } from "../../client/protocol/errors";
+import { classifyError, explainMalformed, responseFailure } from "../../client/protocol/errors";
 import { type Fields, MalformedError } from "../../client/protocol/schema";
 import type { Controllers, Quorum, QuorumReplica } from "../readings";
 import { probeWith } from "./probes";
@@ -86,7 +85,7 @@ async function askUntilLed(cluster: Cluster): Promise<Quorum> {
       const quorum = parseQuorum(await cluster.ask("DescribeQuorum", METADATA_LOG));
       if (quorum) return quorum;
     } catch (error) {
-      throw error instanceof MalformedError ? protocolFailure(QUORUM, error) : error;
+      throw explainMalformed(QUORUM, error);
     }
     await pause(RETRY_PAUSE_MS, cluster.signal);
   }

@@ -3,7 +3,7 @@ import { isRecord } from "../../../../core/collections/is-record";
 import type { ImportInput, InputLine } from "../../../../core/contract/transfer";
 import { text } from "../../../../core/text";
 import { parseLine } from "../../../kit/transfer/lines";
-import { PARTITIONERS } from "../../client/partitioner";
+import { PARTITIONERS } from "../../records/partitioner";
 import { FieldReader, type FileRecord } from "../lines";
 import type { FileLayout } from "./layout";
 import type { RecordFile } from "./record-file";

@@ -1,8 +1,8 @@
 import { crc32 } from "node:zlib";
 import { isSeed } from "../../../../decoders/encode/placeholder-values";
 import { foreignResumePoint } from "../../../kit/transfer/resume";
-import { PARTITIONERS } from "../../client/partitioner";
 import type { KeyRule } from "../../edits/produce/key-placement";
+import { PARTITIONERS } from "../../records/partitioner";
 
 /** How far an import has come in one topic. */
 export interface TopicProgress {

@@ -5,7 +5,7 @@ import { count, duration, size, type Text, text, verbatim } from "../../../../co
 import { abbreviateNames } from "../../../../core/wording/abbreviate-names";
 import { inSense } from "../../../../core/wording/in-sense";
 import type { ConfigEntry } from "../../client/configs";
-import { POLICY } from "../../client/offset-gaps";
+import { POLICY } from "../../records/offset-gaps";
 import { parsePolicy } from "../../setting-values";
 import { WHY_BOUND } from "../topic-nodes";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { murmur2 } from "../../../../../src/systems/kafka/client/partitioner";
+import { murmur2 } from "../../../../../src/systems/kafka/records/partitioner";
 
 describe("murmur2", () => {
   it("is what Kafka's own tests expect of it", () => {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import type { Entry, LogReader, Piece } from "../../../../../src/systems/kafka/client/records/log";
-import { newest } from "../../../../../src/systems/kafka/client/records/newest";
+import type { Entry, LogReader, Piece } from "../../../../src/systems/kafka/client/records/log";
+import { newest } from "../../../../src/systems/kafka/records/newest";
 
 interface Model {
   /** what lies at which offset, and how many bytes it takes */

@@ -3,10 +3,10 @@ import { withDeadline } from "../../../core/deadline";
 import { isFailure, orFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { RecentCache } from "../../kit/recent-cache";
-import type { Cluster } from "./cluster";
-import { describePermittedConfigs, type TopicConfigResult } from "./configs";
-import { fetchUnsortedMetadata, isAbsent, type Topic } from "./metadata";
-import { type Extents, maxRecordCount } from "./offsets";
+import type { Cluster } from "../client/cluster";
+import { describePermittedConfigs, type TopicConfigResult } from "../client/configs";
+import { fetchUnsortedMetadata, isAbsent, type Topic } from "../client/metadata";
+import { type Extents, maxRecordCount } from "../client/offsets";
 
 /**
  * Kafka creates this topic before the first transactional producer can write. DescribeProducers and ListTransactions

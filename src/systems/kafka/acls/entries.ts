@@ -1,7 +1,7 @@
 import { Failure } from "../../../core/failure";
 import { text, verbatim } from "../../../core/text";
-import type { Cluster } from "./cluster";
-import { classifyError, ErrorCode, errorName, responseFailure } from "./protocol/errors";
+import type { Cluster } from "../client/cluster";
+import { classifyError, ErrorCode, errorName, responseFailure } from "../client/protocol/errors";
 
 /** One entry with its resource pattern, in the words of `kafka-acls --list`. */
 export type Acl = Readonly<

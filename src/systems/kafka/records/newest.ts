@@ -1,6 +1,6 @@
-import { DelayFailure } from "../delays";
-import { greater, lesser } from "../offsets";
-import type { Entry, LogReader, Piece, RecordEntry, UnreadableEntry } from "./log";
+import { DelayFailure } from "../client/delays";
+import { greater, lesser } from "../client/offsets";
+import type { Entry, LogReader, Piece, RecordEntry, UnreadableEntry } from "../client/records/log";
 
 /** The entries that are shown as rows: all but transaction markers. */
 export type NewestEntry = RecordEntry | UnreadableEntry;
