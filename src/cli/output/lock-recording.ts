@@ -1,6 +1,6 @@
 import type { ApiLocks } from "../../api";
 import { inEnglish } from "../../core/text";
-import { describeLength } from "../../features/locks/recording/findings/findings";
+import { describeLength } from "../../features/locks/labels";
 import type { ApiRecordedRow, ApiRecording } from "../../observer/operations/lock-recording";
 import { formatLockFindings } from "./lock-findings";
 import { printNote } from "./messages";

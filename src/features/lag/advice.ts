@@ -1,10 +1,8 @@
-// What to do about a verdict whose cause is unknown. All front ends give the same advice.
+// What to do about a verdict. All front ends give the same advice.
 import type { LagKind } from "../../core/contract/lag";
-import { type Text, text } from "../../core/text";
-import { getDeadLetters } from "./dead-letters";
+import { joinSentences, type Text, text } from "../../core/text";
 import { jobFigures } from "./job-rows";
-import { isStanding } from "./malformed-records";
-import { type GroupLag, streamFigures, type VerdictState } from "./snapshot";
+import { type GroupLag, getDeadLetters, isStanding, type LagCause, streamFigures, type VerdictState } from "./snapshot";
 
 export const LOOP_ADVICE = text(
   "Look for an error in the consumer's log. If it fails on this record, fix the consumer or skip the record.",
@@ -59,3 +57,6 @@ const BY_KIND: Readonly<Record<LagKind, (group: GroupLag) => Text | undefined>> 
 /** Undefined if there is nothing to do, or if the group has a cause, which brings its own fix. */
 export const chooseAdvice = (group: GroupLag): Text | undefined =>
   group.cause ? undefined : BY_KIND[group.sample.kind](group);
+
+/** Joins a cause and its fix. */
+export const formatCause = ({ text, fix }: LagCause): Text => joinSentences(text, fix);

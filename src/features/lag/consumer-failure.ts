@@ -1,7 +1,7 @@
 // A failure that a consumer reports itself, as the task of a sink connector does.
 import type { ConsumerFailures, GroupSample, LagSample } from "../../core/contract/lag";
 import { joinSentences, text } from "../../core/text";
-import { isMemberless } from "./facts";
+import { isMemberless } from "./sample";
 import type { Verdict } from "./snapshot";
 
 export const addFailures = (sample: LagSample, { byGroup, connectors }: ConsumerFailures): LagSample => ({

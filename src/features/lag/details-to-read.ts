@@ -6,17 +6,9 @@ import type {
   RecordQuery,
   RecordTime,
 } from "../../core/contract/lag";
-import {
-  countUncommitted,
-  isMemberless,
-  knownRecord,
-  type Limits,
-  measureHold,
-  nextReadableOffset,
-  quietFor,
-  stuckTimeoutFor,
-} from "./facts";
+import { knownRecord, type Limits, measureHold, quietFor, stuckTimeoutFor } from "./facts";
 import type { GroupHistory } from "./history";
+import { countUncommitted, isMemberless, nextReadableOffset } from "./sample";
 import { at, knownAt } from "./series";
 
 /**

@@ -1,10 +1,11 @@
-import type { GroupPhase, GroupSample, MemberSample, PartitionSample } from "../../core/contract/lag";
+import type { GroupSample, MemberSample, PartitionSample } from "../../core/contract/lag";
 import { count, duration, type Figure, type Text, text } from "../../core/text";
 import { MINUTE_MS, SECOND_MS } from "../../core/time-units";
 import type { GroupHistory } from "./history";
 import { LAG_KINDS } from "./kinds";
 import type { Membership } from "./past/membership";
 import type { Hold, KnownRecord, OpenTransaction, Rewind } from "./row-state";
+import { nextReadableOffset } from "./sample";
 import type { Rates, TimeLag, VerdictState } from "./snapshot";
 import type { LagTrend } from "./trends";
 
@@ -133,25 +134,9 @@ export interface Loss {
 
 export const isShare = ({ sample }: GroupFacts): boolean => sample.type === "share";
 
-export const isMemberless = (phase: GroupPhase): boolean => phase === "empty" || phase === "dead";
-
 /** Whether a read from a position found only markers and gaps. */
 export const isTail = (record: KnownRecord | undefined): boolean =>
   record !== undefined && record.timestamp === undefined && record.found === undefined;
-
-/** The next offset that the group can read: its commit, or the log start if the records there were deleted. */
-export function nextReadableOffset({ committed, logStart, end, lag }: PartitionSample): bigint | undefined {
-  if (committed === undefined) return end === undefined || lag === undefined ? undefined : end - lag;
-  return logStart !== undefined && logStart > committed ? logStart : committed;
-}
-
-/** Whether the records at the commit were deleted. The lag then falls with each deletion, although nothing is read. */
-export const isBeforeLog = ({ committed, logStart = 0n }: PartitionSample): boolean =>
-  committed !== undefined && committed < logStart;
-
-/** The number of offsets in a partition without a commit; 0 for any other. */
-export const countUncommitted = ({ committed, lag, logStart, end, problem }: PartitionSample): bigint =>
-  committed === undefined && lag === undefined && !problem && end !== undefined ? end - (logStart ?? end) : 0n;
 
 /** How long records have been waiting after the current commit. */
 export const waited = ({ group, seen }: Facts): number => (seen ? group.takenAt - seen.waitingSince : 0);

@@ -1,7 +1,7 @@
 // A group has the verdict of its worst partition, whose figures alone would understate its trouble.
 import { count, duration, joinSentences, type Text, text } from "../../core/text";
-import { isMemberless } from "./facts";
 import { LAG_KINDS } from "./kinds";
+import { isMemberless } from "./sample";
 import type { GroupLag, VerdictState } from "./snapshot";
 
 /** Whether the verdict is that the whole group has no members, and states its whole lag. */

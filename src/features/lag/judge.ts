@@ -2,7 +2,7 @@ import type { GroupSample, MemberSample, PartitionSample, Retention } from "../.
 import { type Conclusions, stampRows } from "./conclusions";
 import { withFailure } from "./consumer-failure";
 import { MemberProgress } from "./elsewhere";
-import { type Facts, type GroupFacts, isBeforeLog, isMemberless, knownRecord, type Limits, type Rule } from "./facts";
+import { type Facts, type GroupFacts, knownRecord, type Limits, type Rule } from "./facts";
 import { GroupSummary } from "./group-summary";
 import { type GroupHistory, partitionKey } from "./history";
 import { JudgedGroup, JudgedPartition } from "./judged";
@@ -13,22 +13,13 @@ import type { Incident } from "./past/memory";
 import { CATCHING_UP, GROWING, INCOMPLETE, OWNER_CATCHING_UP, SILENT } from "./rules/moving-rules";
 import { AT_END, catchingUpInTurns, groupVerdict, LEFT, ruleFor } from "./rules/rules";
 import { isBusyElsewhere, STUCK } from "./rules/standing-rules";
+import { isBeforeLog, isMemberless } from "./sample";
 import { commitsOneShort } from "./short-commits";
-import { type GroupLag, type Rates, VERDICTS, type Verdict, verdictRank } from "./snapshot";
+import { type GroupLag, type Rates, type Verdict, verdictRank } from "./snapshot";
 import { computeRates, oldestSlotSince } from "./trends";
 
 /** Rows that are judged before yielding to the event loop. */
 const STEP = 500;
-/**
- * The position of a group in a list, worst first. A running consumer that is stalled, or worse, comes before all groups
- * without members, which are often leftovers. One that has failed, or is between two restarts, comes right after it.
- */
-export function groupRank({ verdict, sample, isRestarting }: GroupLag): number {
-  if ((isRestarting || sample.failure) && verdict.state === "STOPPED") return verdictRank("STALLED") + 1;
-  const rank = verdictRank(verdict.state);
-  const isLive = verdict.state === "STALLED" || (!isMemberless(sample.phase) && sample.members?.length !== 0);
-  return isLive && rank <= verdictRank("STALLED") ? rank : rank + VERDICTS.length;
-}
 
 const NO_TOPICS: ReadonlySet<string> = new Set();
 

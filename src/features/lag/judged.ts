@@ -1,13 +1,14 @@
 // The groups and partitions of a snapshot.
 
 import type { GroupSample, PartitionSample } from "../../core/contract/lag";
-import { type Facts, type GroupFacts, isMemberless, type Rule } from "./facts";
+import type { Facts, GroupFacts, Rule } from "./facts";
 import type { GroupHistory } from "./history";
 import { buildPartitionHistory } from "./partition-history";
 import { buildStory } from "./past/events";
 import type { GroupStory, TrendPoint } from "./past/story";
 import { PartitionVerdict, ruleFor } from "./rules/rules";
 import { UNREAD } from "./rules/standing-rules";
+import { isMemberless } from "./sample";
 import { at, type LagSeries } from "./series";
 import {
   type GroupLag,

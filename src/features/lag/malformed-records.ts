@@ -1,7 +1,7 @@
 import { BoundedMap } from "../../core/collections/bounded-map";
 import type { PartitionSource } from "../../core/contract/lag";
-import { nextReadableOffset } from "./facts";
 import { listHeldUp } from "./held-up";
+import { nextReadableOffset } from "./sample";
 import type { GroupLag, MalformedRecord } from "./snapshot";
 
 /** Records that one snapshot waits for, which are those of at least six groups. The next snapshots read the others. */
@@ -16,8 +16,6 @@ interface Reading {
   readonly isRead?: boolean;
   readonly found?: MalformedRecord;
 }
-
-export const isStanding = ({ verdict: { state } }: GroupLag): boolean => state === "STALLED" || state === "SILENT";
 
 /** Finds the groups that stand before a record that cannot be decoded, which is trouble long before their stall timeout. */
 export class MalformedRecords {

@@ -9,11 +9,10 @@ import type { ReadJobs } from "./active-jobs";
 import { addFailures } from "./consumer-failure";
 import type { Limits } from "./facts";
 import { toJobRow } from "./job-rows";
-import { isStanding } from "./malformed-records";
 import type { LagMemory } from "./past/memory";
 import { PastReader } from "./past/reader";
 import { addQueries, type QueryRows, withQueryPast } from "./query-rows";
-import type { GroupLag, LagSnapshot } from "./snapshot";
+import { type GroupLag, isStanding, type LagSnapshot } from "./snapshot";
 import { LagTracker } from "./tracker";
 
 /** Runs one call on the connection's lag source: opens the session where there is none, and keeps the deadline. */

@@ -1,9 +1,10 @@
 import type { GroupSample, LagKind, PartitionSample } from "../../core/contract/lag";
 import { withoutStuck } from "./conclusions";
-import { isMemberless, knownRecord, type Limits, quietFor } from "./facts";
+import { knownRecord, type Limits, quietFor } from "./facts";
 import type { GroupHistory } from "./history";
 import { LAG_KINDS } from "./kinds";
 import { decayGap } from "./row-state";
+import { isMemberless } from "./sample";
 import { at, knownAt } from "./series";
 
 /** Rows that are processed before yielding to the event loop: well under a millisecond of work. */

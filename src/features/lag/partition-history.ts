@@ -1,18 +1,11 @@
 import type { PartitionSample, Retention } from "../../core/contract/lag";
-import {
-  type GroupFacts,
-  isBeforeLog,
-  isTail,
-  knownRecord,
-  nextReadableOffset,
-  type PartitionHistory,
-  type Standstill,
-} from "./facts";
+import { type GroupFacts, isTail, knownRecord, type PartitionHistory, type Standstill } from "./facts";
 import type { GroupHistory } from "./history";
 import { LAG_KINDS } from "./kinds";
 import { predictLoss } from "./predict-loss";
 import { applyProgress } from "./query-progress";
 import type { KnownRecord } from "./row-state";
+import { isBeforeLog, nextReadableOffset } from "./sample";
 import { at, knownAt } from "./series";
 import { measureSlipping } from "./slipping";
 import type { TimeLag } from "./snapshot";

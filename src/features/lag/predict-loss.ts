@@ -1,6 +1,7 @@
 import type { PartitionSample, Retention } from "../../core/contract/lag";
-import { type Limits, type Loss, nextReadableOffset } from "./facts";
+import type { Limits, Loss } from "./facts";
 import type { StartMoves } from "./row-state";
+import { nextReadableOffset } from "./sample";
 
 interface LossInputs {
   readonly sample: PartitionSample;

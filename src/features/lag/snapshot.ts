@@ -1,8 +1,9 @@
-import type { GroupSample, Missing, PartitionSample } from "../../core/contract/lag";
+import type { DeadLetters, GroupSample, Missing, PartitionSample } from "../../core/contract/lag";
 import type { StreamFigures } from "../../core/contract/queue-figures";
 import type { Text } from "../../core/text";
 import type { Leveled } from "../rules/level";
 import type { GroupStory, PastStatus, TrendPoint } from "./past/story";
+import { isMemberless } from "./sample";
 import type { LagSeries } from "./series";
 
 /** The possible verdicts, worst first. Only a partition can be LEFT, never a group. */
@@ -115,6 +116,23 @@ export interface GroupLag extends Leveled {
   /** Present if a cause was looked for in vain. */
   checked?: LagChecks;
 }
+
+/**
+ * The position of a group in a list, worst first. A running consumer that is stalled, or worse, comes before all groups
+ * without members, which are often leftovers. One that has failed, or is between two restarts, comes right after it.
+ */
+export function groupRank({ verdict, sample, isRestarting }: GroupLag): number {
+  if ((isRestarting || sample.failure) && verdict.state === "STOPPED") return verdictRank("STALLED") + 1;
+  const rank = verdictRank(verdict.state);
+  const isLive = verdict.state === "STALLED" || (!isMemberless(sample.phase) && sample.members?.length !== 0);
+  return isLive && rank <= verdictRank("STALLED") ? rank : rank + VERDICTS.length;
+}
+
+export const isStanding = ({ verdict: { state } }: GroupLag): boolean => state === "STALLED" || state === "SILENT";
+
+/** The dead letters that the editor names instead of the verdict: such a queue is not meant to have a consumer. */
+export const getDeadLetters = ({ sample, verdict }: GroupLag): DeadLetters | undefined =>
+  verdict.state === "STOPPED" ? sample.deadLetters : undefined;
 
 export interface LagChecks {
   readonly text: Text;

@@ -1,7 +1,14 @@
 import type { Missing } from "../../core/contract/lag";
 import { plural } from "../../core/text";
-import { groupRank } from "./judge";
-import { type GroupLag, type LagSnapshot, listMissing, type PartitionLag, type Rates, verdictRank } from "./snapshot";
+import {
+  type GroupLag,
+  groupRank,
+  type LagSnapshot,
+  listMissing,
+  type PartitionLag,
+  type Rates,
+  verdictRank,
+} from "./snapshot";
 
 /** The groups that read one topic, worst first. Their lags and verdicts cover only that topic. */
 export interface TopicReaders extends Pick<LagSnapshot, "takenAt" | "groups" | "missing"> {

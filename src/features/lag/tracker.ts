@@ -7,7 +7,7 @@ import { type DetailRequests, detailsToRead } from "./details-to-read";
 import { isTail, LIMITS, type Limits, quietFor } from "./facts";
 import { HiddenWorkers } from "./hidden-workers";
 import { GroupHistory, partitionKey } from "./history";
-import { buildGroupFacts, groupRank, judgeGroup } from "./judge";
+import { buildGroupFacts, judgeGroup } from "./judge";
 import { JudgedGroup } from "./judged";
 import { MalformedRecords } from "./malformed-records";
 import { observe, observeMembers } from "./observe";
@@ -19,7 +19,7 @@ import type { PastResponse } from "./past/reader";
 import type { Timeline } from "./past/timeline";
 import { listWaits, recallWaits } from "./past/waits";
 import { at, knownAt, slotsFor } from "./series";
-import type { GroupLag, LagSnapshot } from "./snapshot";
+import { type GroupLag, groupRank, type LagSnapshot } from "./snapshot";
 
 /** Headroom that is needed before the number of slots rises again. It falls at once when there are more partitions. */
 const SPARE = 1.25;

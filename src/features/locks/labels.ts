@@ -1,5 +1,5 @@
 import { shown } from "../../core/bytes";
-import { count, type Text, text, verbatim } from "../../core/text";
+import { count, duration, type Text, text, verbatim } from "../../core/text";
 import type { Holder, LockStatus } from "./snapshot";
 import { formatLockId } from "./tracker";
 
@@ -34,3 +34,7 @@ export function holderText({ id, decoded, mode, count: times }: Holder): Text {
   if (mode === undefined) return label;
   return mode === "read" ? text("reads: {0}", label) : text("writes: {0}", label);
 }
+
+/** A duration with tenths of a second, since a hold and its time to live often differ by less than one. */
+export const describeLength = (ms: number): Text =>
+  ms >= 1_000 && ms < 60_000 ? text("{0} s", `${Math.round(ms / 100) / 10}`) : duration(ms);

@@ -126,16 +126,3 @@ function timeAt(sample: MasterSample): number {
 const readAt = ({ sentAt, receivedAt }: MasterSample): number => (sentAt + receivedAt) / 2;
 const spread = ({ sentAt, receivedAt, ttlUnit = 0 }: MasterSample): number =>
   Math.max(1, (receivedAt - sentAt + ttlUnit) / 2);
-
-/**
- * The largest difference between two masters' clocks in milliseconds; undefined if fewer than two report their time.
- */
-export function clockDifference(
-  masters: readonly MasterStatus[],
-): { readonly ms: number; readonly error: number } | undefined {
-  const clocks = masters.flatMap(({ clock }) => clock ?? []);
-  if (clocks.length < 2) return undefined;
-  const sorted = [...clocks].sort((one, other) => one.offset - other.offset);
-  const [first, last] = [sorted[0], sorted.at(-1)];
-  return first && last ? { ms: last.offset - first.offset, error: first.error + last.error } : undefined;
-}

@@ -82,6 +82,19 @@ export interface MasterStatus {
   readonly clock?: { readonly offset: number; readonly error: number };
 }
 
+/**
+ * The largest difference between two masters' clocks in milliseconds; undefined if fewer than two report their time.
+ */
+export function clockDifference(
+  masters: readonly MasterStatus[],
+): { readonly ms: number; readonly error: number } | undefined {
+  const clocks = masters.flatMap(({ clock }) => clock ?? []);
+  if (clocks.length < 2) return undefined;
+  const sorted = [...clocks].sort((one, other) => one.offset - other.offset);
+  const [first, last] = [sorted[0], sorted.at(-1)];
+  return first && last ? { ms: last.offset - first.offset, error: first.error + last.error } : undefined;
+}
+
 export interface LockStatus extends Leveled {
   /** unique in the snapshot, the same from one to the next: the name's segment, with `@<master>` where it is that master's alone */
   readonly id: string;

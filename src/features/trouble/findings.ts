@@ -3,9 +3,8 @@
 import type { Missing } from "../../core/contract/lag";
 import { missingGap } from "../../core/coverage";
 import { type Text, text } from "../../core/text";
-import { getDeadLetters } from "../lag/dead-letters";
 import { countFailedJobs, formatQueueName, jobFigures } from "../lag/job-rows";
-import { type GroupLag, isMeasuring, type LagSnapshot } from "../lag/snapshot";
+import { type GroupLag, getDeadLetters, isMeasuring, type LagSnapshot } from "../lag/snapshot";
 import { listHoldProblems } from "../locks/attach-findings";
 import type { HoldRule, LockFinding } from "../locks/recording/snapshot";
 import type { LockSnapshot, LockStatus } from "../locks/snapshot";

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { clockDifference, masterStatus } from "../../../src/features/locks/observe";
+import { masterStatus } from "../../../src/features/locks/observe";
 import { countVotes, type Vote } from "../../../src/features/locks/rules";
+import { clockDifference } from "../../../src/features/locks/snapshot";
 
 const held = (token: string, ttl: number | null = 10_000): Vote => ({ is: "held", token, ttl });
 const none: Vote = { is: "none" };

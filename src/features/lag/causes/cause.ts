@@ -1,6 +1,6 @@
 import { shown } from "../../../core/bytes";
 import type { TopKey, TransactionOwner, UnwrittenTopic } from "../../../core/contract/lag";
-import { joinSentences, type Text } from "../../../core/text";
+import type { Text } from "../../../core/text";
 import type { GroupFacts } from "../facts";
 import type { Timeline } from "../past/timeline";
 import type { GroupLag, LagCause, PartitionLag, VerdictState } from "../snapshot";
@@ -31,8 +31,19 @@ export interface CauseFacts extends Evidence {
 export interface CauseRule extends Pick<LagCause, "id" | "clearsRecord"> {
   /** The verdicts that it can explain. Absent: it is worth saying beside any. */
   readonly states?: readonly VerdictState[];
+  /** Present if the cause can appear beside a harmless verdict, so that no finding would mention it. */
+  readonly note?: CauseNote;
   /** Undefined without evidence. */
   explain(facts: CauseFacts): Pick<LagCause, "text" | "fix" | "maskedText"> | undefined;
+}
+
+/** The line in which the Overview names all groups that have one cause. */
+interface CauseNote {
+  /** The position among the notes, lowest first. */
+  readonly rank: number;
+  /** Whether it leaves out the groups whose verdict already draws attention. */
+  readonly omitsTroubled?: boolean;
+  format(names: string): Text;
 }
 
 /** The index of the partition that a group's verdict names, or -1. */
@@ -40,8 +51,6 @@ export const findWorstRow = ({ verdict: { topic, partition }, sample }: GroupLag
   sample.partitions.findIndex((one) => one.partition === partition && one.topic === topic);
 
 export const formatMember = (client: string, host: string): string => `${shown(client)} (${shown(host)})`;
-
-export const formatCause = ({ text, fix }: LagCause): Text => joinSentences(text, fix);
 
 /** A connector that has failed or was halted is the cause itself. The members of a share group own no partitions. */
 export const mayHaveCause = ({ sample: { kind, type, query, failure, connector } }: GroupLag): boolean =>

@@ -2,8 +2,7 @@ import { BoundedMap } from "../../../core/collections/bounded-map";
 import type { PartitionSource } from "../../../core/contract/lag";
 import type { GroupFacts } from "../facts";
 import { JudgedGroup } from "../judged";
-import { isStanding } from "../malformed-records";
-import type { GroupLag } from "../snapshot";
+import { type GroupLag, isStanding } from "../snapshot";
 import { isOverloaded } from "./capacity-causes";
 import { type Evidence, findWorstRow, mayHaveCause } from "./cause";
 

@@ -4,8 +4,8 @@ import { shown } from "../../../core/bytes";
 import { KAFKAJS_ASSIGNOR } from "../../../core/frameworks/consumer-groups";
 import { count, duration, joinSentences, text } from "../../../core/text";
 import { abbreviateNames } from "../../../core/wording/abbreviate-names";
-import { countUncommitted } from "../facts";
 import { countLoop } from "../rules/restart-rules";
+import { countUncommitted } from "../sample";
 import { type CauseRule, formatMember } from "./cause";
 import { suspectSlowHandler } from "./time-limit";
 
@@ -33,6 +33,11 @@ export const REBALANCE_WAITS: CauseRule = {
 export const DIFFERENT_SUBSCRIPTIONS: CauseRule = {
   id: "different-subscriptions",
   clearsRecord: true,
+  note: {
+    rank: 3,
+    omitsTroubled: true,
+    format: (names) => text("The members of {0} subscribe to different topics.", names),
+  },
   explain({ judged: { sample } }) {
     const { assignor, phase, members = [] } = sample;
     // The assignors of other clients give each member its own topics.
@@ -81,6 +86,7 @@ export const STALLED_MEMBER: CauseRule = {
 export const REFUSED_COMMITS: CauseRule = {
   id: "refused-commits",
   states: ["OK", "TXN_TAIL", "CATCHING_UP", "UNKNOWN", "NO_COMMIT"],
+  note: { rank: 4, format: (names) => text("Some commits of {0} are probably refused.", names) },
   explain({ judged, group: { leftTopics, limits }, timeline: { membership }, getProgressAt }) {
     if (!judged.leftLag) return undefined;
     const endedWithJoin = (at: number) =>
@@ -102,6 +108,7 @@ export const REFUSED_COMMITS: CauseRule = {
 
 export const UNWRITTEN_TOPIC: CauseRule = {
   id: "unwritten-topic",
+  note: { rank: 5, format: (names) => text("The consumers of {0} may read the wrong topic.", names) },
   explain({ unwritten }) {
     // An empty topic alone may only be quiet.
     if (!unwritten || (unwritten.exists && !unwritten.similar)) return undefined;
@@ -133,6 +140,7 @@ export const UNNOTICED_PARTITION: CauseRule = {
 export const NEVER_COMMITS: CauseRule = {
   id: "never-commits",
   states: ["NO_COMMIT"],
+  note: { rank: 2, format: (names) => text("The consumers of {0} are running, but have committed nothing.", names) },
   explain({ judged: { sample, lag }, group: { takenAt, limits }, timeline }) {
     if (lag.total !== undefined || sample.phase !== "stable" || !sample.partitions.some(countUncommitted))
       return undefined;
@@ -156,6 +164,11 @@ const MIN_SHARE_WITH_MEMBERS = 0.75;
 export const UNSTABLE_MEMBERS: CauseRule = {
   id: "unstable-members",
   states: ["STOPPED", "FALLING_BEHIND", "SILENT", "REBALANCING", "UNKNOWN", "CATCHING_UP", "OK"],
+  note: {
+    rank: 6,
+    omitsTroubled: true,
+    format: (names) => text("The members of {0} keep leaving and rejoining.", names),
+  },
   explain({ judged, group, timeline }) {
     const { takenAt, limits } = group;
     const changes = timeline.membership.listAfter(takenAt - limits.judged);

@@ -86,6 +86,7 @@ export const DELETED_UNREAD: CauseRule = {
   id: "deleted-unread",
   // Beside a problem, it would be taken for the cause of that.
   states: ["OK", "TXN_TAIL", "CATCHING_UP", "UNKNOWN"],
+  note: { rank: 1, format: (names) => text("Records were probably deleted before {0} read them.", names) },
   explain({ timeline, group }) {
     const loss = timeline.incidents.findLast(
       ({ kind, to }) => kind === "loss" && group.takenAt - to <= DEFAULT_PAST_MS,

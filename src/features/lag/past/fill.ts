@@ -2,9 +2,10 @@
 // 1. The past is replayed into a new history, which takes over what only samples can show.
 // 2. The times of samples are replaced by the exact times of commits and joins.
 import type { CommitLog } from "../../../core/contract/lag-past";
-import { isMemberless, type Limits, quietFor } from "../facts";
+import { type Limits, quietFor } from "../facts";
 import type { GroupHistory } from "../history";
 import { findSmallestBatch } from "../query-progress";
+import { isMemberless } from "../sample";
 import { at, knownAt } from "../series";
 import { CommitCursor } from "./commit-cursor";
 import { noteLosses, noteResets } from "./leaps";

@@ -1,8 +1,9 @@
 // Carries the age of a wait from one history to another, if the consumers still stand at the same place.
 import type { LagKind } from "../../../core/contract/lag";
-import { isMemberless, type Limits } from "../facts";
+import type { Limits } from "../facts";
 import { type GroupHistory, partitionKey } from "../history";
 import { LAG_KINDS } from "../kinds";
+import { isMemberless } from "../sample";
 import { at, knownAt } from "../series";
 import type { WaitMemory } from "./memory";
 

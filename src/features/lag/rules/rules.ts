@@ -2,11 +2,9 @@ import { shown } from "../../../core/bytes";
 import type { LagKind } from "../../../core/contract/lag";
 import { clockTime, count, duration, joinSentences, plural, type Text, text } from "../../../core/text";
 import {
-  countUncommitted,
   type Facts,
   type GroupFacts,
   type Inputs,
-  isBeforeLog,
   isLowerBound,
   iso,
   type Loss,
@@ -15,6 +13,7 @@ import {
   waited,
 } from "../facts";
 import { LAG_KINDS } from "../kinds";
+import { countUncommitted, isBeforeLog } from "../sample";
 import type { Verdict, VerdictState } from "../snapshot";
 import { JOB_RULES, jobCaveat, jobInputs } from "./job-rules";
 import * as moving from "./moving-rules";

@@ -1,14 +1,12 @@
 import { isSingleUseGroup } from "../../../core/frameworks/consumer-groups";
 import { clockTime, count, duration, joinSentences, plural, type Text, text } from "../../../core/text";
 import {
-  countUncommitted,
   type Facts,
   formatBacklog,
   formatWait,
   iso,
   isShare,
   isTail,
-  nextReadableOffset,
   offset,
   quiet,
   type Rule,
@@ -16,6 +14,7 @@ import {
   stuckTimeoutFor,
   waited,
 } from "../facts";
+import { countUncommitted, nextReadableOffset } from "../sample";
 
 /** Rules for partitions with waiting records whose commit does not move. */
 

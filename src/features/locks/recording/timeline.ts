@@ -1,5 +1,5 @@
 import { count, type Text, text } from "../../../core/text";
-import { describeLength } from "./findings/findings";
+import { describeLength } from "../labels";
 import { HoldFigures } from "./hold-figures";
 import { type Hold, labelClient, labelWorker } from "./holds/hold";
 import { joinParts } from "./holds/quorum-holds";

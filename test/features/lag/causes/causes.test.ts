@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { inEnglish } from "../../../../src/core/text";
-import { formatCause } from "../../../../src/features/lag/causes/cause";
+import { formatCause } from "../../../../src/features/lag/advice";
 import { CAUSES } from "../../../../src/features/lag/causes/causes";
 import { apiLag, maskCauses } from "../../../../src/observer/operations/lag";
 import { type Offsets, type Script, steady, toTime, World } from "../past/world";

@@ -1,6 +1,6 @@
 // The findings of a recording, and the words that their descriptions share.
 import type { LockName } from "../../../../core/contract/locks";
-import { duration, type Text, text } from "../../../../core/text";
+import { type Text, text } from "../../../../core/text";
 import { type Act, type Hold, labelClient, labelWorker } from "../holds/hold";
 import { type HoldRule, isStrictRule, type LockFinding } from "../snapshot";
 
@@ -52,10 +52,6 @@ export class Findings {
     return [...this.all.values()].map((found) => ({ ...found }));
   }
 }
-
-/** A duration with tenths of a second, since a hold and its time to live often differ by less than one. */
-export const describeLength = (ms: number): Text =>
-  ms >= 1_000 && ms < 60_000 ? text("{0} s", `${Math.round(ms / 100) / 10}`) : duration(ms);
 
 type Worker = Pick<Hold, "client" | "token">;
 

@@ -1,7 +1,8 @@
 // The sentences for a hold that was lost, each with the fix for its cause.
 import { joinSentences, type Text, text } from "../../../../core/text";
+import { describeLength } from "../../labels";
 import { areSeparate, type Hold, hasNestedSuccessor, type Link, labelWorker } from "../holds/hold";
-import { type Described, describeLength, listEvidence, nameWorker } from "./findings";
+import { type Described, listEvidence, nameWorker } from "./findings";
 
 const DOUBTS: Partial<Record<Link, { readonly doubt: Text }>> = {
   connection: {

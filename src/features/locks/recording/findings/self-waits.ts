@@ -2,11 +2,12 @@
 // connection. They differ in the end: a nested call ends its outer one, whether it gets the lock or gives up.
 import { suggestsElection } from "../../../../core/frameworks/lock-names";
 import { text } from "../../../../core/text";
+import { describeLength } from "../../labels";
 import { type Attempt, type Hold, hasNestedSuccessor, type Wait } from "../holds/hold";
 import { MAX_MISSED_ATTEMPTS, measureInterval } from "../holds/waits";
 import { identifyRow, type RecordedLock } from "../recorded-lock";
 import { isSameToken } from "../shadow/token";
-import { type Described, describeLength, type Findings, listEvidence, MAX_FINDINGS, nameWorker } from "./findings";
+import { type Described, type Findings, listEvidence, MAX_FINDINGS, nameWorker } from "./findings";
 import type { Losses } from "./losses";
 
 const LIMITS = {

@@ -3,13 +3,14 @@ import { BoundedMap } from "../../../../core/collections/bounded-map";
 import { getOrCreate } from "../../../../core/collections/group-by";
 import { suggestsElection } from "../../../../core/frameworks/lock-names";
 import { type Text, text } from "../../../../core/text";
+import { describeLength } from "../../labels";
 import { type Hold, isEstablished, measureHold } from "../holds/hold";
 import type { Habits } from "../holds/lost-holds";
 import { findParts } from "../holds/quorum-holds";
 import { isInsistent } from "../holds/waits";
 import { identifyRow, type RecordedLock } from "../recorded-lock";
 import { isSameToken } from "../shadow/token";
-import { type Described, describeLength, type Findings, listEvidence, MAX_FINDINGS, nameWorker } from "./findings";
+import { type Described, type Findings, listEvidence, MAX_FINDINGS, nameWorker } from "./findings";
 
 const LIMITS = {
   /** The released holds of a pattern that show what is usual. */

@@ -85,7 +85,8 @@ export function listEdges(table: LockTable, wait: Wait, now: number, minMs: numb
   const key = [...(lock?.keys.values() ?? [])].find(({ id }) => id === wait.key);
   // Each process may lead one election and stand by for another.
   if (!lock || !key || suggestsElection(lock.name)) return [];
-  // So may each have set one throttle, and run into the other.
+  // Two processes may also each set one throttle key, and then find the other's key taken. That is no deadlock, so a
+  // key that is not known to be a lock counts only if the worker retries it with one unique token.
   if (!lock.isLock && (wait !== attempt.wait || !attempt.token.isUnique)) return [];
   const streak = attempt.client.streak?.key === wait.key ? attempt.client.streak : undefined;
   return key.holds.flatMap((hold) => {

@@ -2,8 +2,7 @@
 
 import { clockTime, duration, joinSentences, type Text, text } from "../../../../core/text";
 import { hasLead } from "../../../../features/lag/group-text";
-import { isStanding } from "../../../../features/lag/malformed-records";
-import type { GroupLag } from "../../../../features/lag/snapshot";
+import { type GroupLag, isStanding } from "../../../../features/lag/snapshot";
 import { headline } from "./group-rows";
 
 /** How long work has waited, the verdict with its likely cause, and the time of the last progress. */

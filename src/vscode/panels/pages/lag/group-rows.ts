@@ -2,11 +2,11 @@ import { shown } from "../../../../core/bytes";
 import type { GroupSample, LagKind } from "../../../../core/contract/lag";
 import { count, duration, joinSentences, type LocaleContext, type Text, text } from "../../../../core/text";
 import { explainDeadLetters } from "../../../../core/wording/dead-letter-text";
-import { getDeadLetters } from "../../../../features/lag/dead-letters";
 import { describeVerdict } from "../../../../features/lag/group-text";
-import { groupRank } from "../../../../features/lag/judge";
 import {
   type GroupLag,
+  getDeadLetters,
+  groupRank,
   type LagSnapshot,
   listMissing,
   VERDICTS,

@@ -8,10 +8,10 @@ import { coverageOf, missingGap } from "../../../../core/coverage";
 import { parseQueueId } from "../../../../core/frameworks/job-queues/queue-ids";
 import { plural, text, verbatim } from "../../../../core/text";
 import { lag as feature } from "../../../../features/features";
-import { getDeadLetters } from "../../../../features/lag/dead-letters";
 import { jobFigures } from "../../../../features/lag/job-rows";
 import {
   type GroupLag,
+  getDeadLetters,
   type LagSnapshot,
   listMissing,
   VERDICTS,

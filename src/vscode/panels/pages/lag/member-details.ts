@@ -5,7 +5,7 @@ import type { GroupSample, MemberSample } from "../../../../core/contract/lag";
 import { quoteForShell } from "../../../../core/input/shell-words";
 import { count, text } from "../../../../core/text";
 import { inSense } from "../../../../core/wording/in-sense";
-import { isMemberless } from "../../../../features/lag/facts";
+import { isMemberless } from "../../../../features/lag/sample";
 import type { Section } from "../../../../webview/panel/protocol/sections";
 import type { Row } from "../../../../webview/panel/protocol/table";
 import type { TableWriter } from "../../frame/table-writer";

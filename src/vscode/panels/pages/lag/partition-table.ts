@@ -2,7 +2,7 @@ import { shown } from "../../../../core/bytes";
 import type { GroupSample, MemberSample, PartitionSample } from "../../../../core/contract/lag";
 import { count, type LocaleContext, plural, type Text, text, verbatim } from "../../../../core/text";
 import { inSense } from "../../../../core/wording/in-sense";
-import { countUncommitted } from "../../../../features/lag/facts";
+import { countUncommitted } from "../../../../features/lag/sample";
 import { type GroupLag, type PartitionLag, VERDICTS } from "../../../../features/lag/snapshot";
 import type { Section } from "../../../../webview/panel/protocol/sections";
 import type { Cell, Mark, Row } from "../../../../webview/panel/protocol/table";

@@ -1,6 +1,6 @@
 // The timeline of a lock's holders and waiters, from a recording or from samples.
 import { joinSentences, type Text, text, verbatim } from "../../../../core/text";
-import { describeLength } from "../../../../features/locks/recording/findings/findings";
+import { describeLength } from "../../../../features/locks/labels";
 import type { HoldEvent, HoldTimeline, Lane, Span } from "../../../../features/locks/recording/snapshot";
 import type { LaneSpan, LanesSection, NamedLane } from "../../../../webview/panel/protocol/sections";
 import type { TableWriter } from "../../frame/table-writer";

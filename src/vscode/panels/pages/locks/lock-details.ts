@@ -1,10 +1,14 @@
 import type { ActionResult } from "../../../../core/contract/lock-actions";
 import { count, duration, type LocaleContext, type Text, text, time, verbatim } from "../../../../core/text";
 import { listHolders, lockName, shortLockName } from "../../../../features/locks/labels";
-import { clockDifference } from "../../../../features/locks/observe";
 import { explainResult } from "../../../../features/locks/plan-steps";
 import type { HoldTimeline, LockFinding } from "../../../../features/locks/recording/snapshot";
-import type { LockSnapshot, LockStatus, TimelineEntry } from "../../../../features/locks/snapshot";
+import {
+  clockDifference,
+  type LockSnapshot,
+  type LockStatus,
+  type TimelineEntry,
+} from "../../../../features/locks/snapshot";
 import type { LockChange } from "../../../../observer/edits/lock-edits";
 import type { Section } from "../../../../webview/panel/protocol/sections";
 import type { Tone } from "../../../../webview/shared/heading";

@@ -1,11 +1,11 @@
 import type { GroupSample, PartitionSample, Problem } from "../../../../core/contract/lag";
 import { count, duration, plural, type Text, text } from "../../../../core/text";
 import { HOUR_MS, MINUTE_MS } from "../../../../core/time-units";
-import { getDeadLetters } from "../../../../features/lag/dead-letters";
-import { isMemberless } from "../../../../features/lag/facts";
 import { countFailedJobs } from "../../../../features/lag/job-rows";
+import { isMemberless } from "../../../../features/lag/sample";
 import {
   type GroupLag,
+  getDeadLetters,
   isMeasuring,
   type PartitionLag,
   type TimeLag,

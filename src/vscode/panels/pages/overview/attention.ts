@@ -4,16 +4,8 @@ import type { Problem } from "../../../../connections/profile";
 import { clip } from "../../../../core/bytes";
 import { count, plural, type Text, text } from "../../../../core/text";
 import { abbreviateNames } from "../../../../core/wording/abbreviate-names";
-import { formatCause } from "../../../../features/lag/causes/cause";
-import {
-  DIFFERENT_SUBSCRIPTIONS,
-  NEVER_COMMITS,
-  REFUSED_COMMITS,
-  UNSTABLE_MEMBERS,
-  UNWRITTEN_TOPIC,
-} from "../../../../features/lag/causes/member-causes";
-import { DELETED_UNREAD } from "../../../../features/lag/causes/record-causes";
-import type { GroupLag } from "../../../../features/lag/snapshot";
+import { formatCause } from "../../../../features/lag/advice";
+import { LAG_NOTES } from "../../../../features/lag/notes";
 import { bySeverity } from "../../../../features/trouble/counts";
 import { TRACE_OF_CHECKS } from "../../../../features/trouble/summary";
 import type { ConnectionOverview, OverviewSnapshot } from "../../../../observer/overview/snapshot";
@@ -112,45 +104,9 @@ function noteFurther(concerns: readonly Concern[], write: TableWriter): Sentence
   }));
 }
 
-/** Likely mistakes of consumers for which no work is known to wait. Inputs are built on access, so they are tested last. */
-const NOTES: readonly { applies(group: GroupLag): unknown; format(names: string): Text }[] = [
-  {
-    applies: ({ verdict }) => verdict.state === "OK" && verdict.caveat && verdict.inputs.commitsOneShort,
-    format: (names) => text("The commits of {0} seem to be one too low.", names),
-  },
-  {
-    applies: ({ verdict }) => verdict.state === "NO_COMMIT" && verdict.inputs.rejoins,
-    format: (names) => text("The consumers of {0} keep rejoining, and have committed nothing.", names),
-  },
-  {
-    applies: ({ cause }) => cause?.id === DELETED_UNREAD.id,
-    format: (names) => text("Records were probably deleted before {0} read them.", names),
-  },
-  {
-    applies: ({ cause }) => cause?.id === NEVER_COMMITS.id,
-    format: (names) => text("The consumers of {0} are running, but have committed nothing.", names),
-  },
-  {
-    applies: (group) => group.cause?.id === DIFFERENT_SUBSCRIPTIONS.id && !needsLook(group),
-    format: (names) => text("The members of {0} subscribe to different topics.", names),
-  },
-  {
-    applies: ({ cause }) => cause?.id === REFUSED_COMMITS.id,
-    format: (names) => text("Some commits of {0} are probably refused.", names),
-  },
-  {
-    applies: ({ cause }) => cause?.id === UNWRITTEN_TOPIC.id,
-    format: (names) => text("The consumers of {0} may read the wrong topic.", names),
-  },
-  {
-    applies: (group) => group.cause?.id === UNSTABLE_MEMBERS.id && !needsLook(group),
-    format: (names) => text("The members of {0} keep leaving and rejoining.", names),
-  },
-];
-
 function writeNotes({ connection, lag }: ConnectionOverview, write: TableWriter): Sentence[] {
-  return NOTES.flatMap(({ applies, format }) => {
-    const groups = lag?.snapshot?.groups.filter(applies) ?? [];
+  return LAG_NOTES.flatMap(({ applies, format }) => {
+    const groups = lag?.snapshot?.groups.filter((group) => applies(group, needsLook)) ?? [];
     const names = abbreviateNames(groups.map(({ sample }) => clip(sample.id, MAX_NAME_LENGTH)));
     return groups.slice(0, 1).map(
       ({ sample, verdict, cause }): Sentence => ({
