@@ -111,7 +111,7 @@ const ORDERS: Record<string, FolderOrder> = {
   "vscode/panels/pages/search": { levels: [["reading"], ["rows"], ["actions"], ["page"], ["kinds"]] },
   observer: {
     levels: [
-      ["found-links.ts", "host.ts", "known-names.ts", "local-files", "readable-name.ts", "sessions.ts"],
+      ["host.ts", "known-names.ts", "local-files", "sessions.ts"],
       ["consent.ts", "decoding", "live", "profiles.ts", "stream-bytes.ts", "tables"],
       ["monitors"],
       ["edits", "overview", "pages"],

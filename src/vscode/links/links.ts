@@ -12,11 +12,11 @@ import {
   workspace,
 } from "vscode";
 import { type Address, parseAddress, root } from "../../core/address";
-import { type FoundLink, type LinkRule, type LinkTarget, linksIn } from "../../observer/found-links";
 import { findSystem, systems } from "../../systems/index";
 import { type Command, pickConnection } from "../command-kit/command";
 import type { Services } from "../services";
 import { SECTION } from "../settings";
+import { type FoundLink, type LinkRule, type LinkTarget, linksIn } from "./found-links";
 
 /** Shows an address in its view, and opens it if it is a document. */
 export type Show = (address: Address) => Promise<void>;

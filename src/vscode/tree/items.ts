@@ -6,13 +6,13 @@ import { shown } from "../../core/bytes";
 import type { Connection, Fact, Node, Tone } from "../../core/contract/system";
 import { type Failure, type FailureCode, formatReason, isFailure } from "../../core/failure";
 import { count, duration, text } from "../../core/text";
-import { readableName } from "../../observer/readable-name";
 import type { Sessions } from "../../observer/sessions";
 import { localize, localizeAll } from "../localize";
 import { supportsChildIds } from "./child-ids";
 import { buildClick } from "./clicks";
 import { buildContextValue } from "./context-value";
 import type { StaleRows } from "./live-rows";
+import { readableName } from "./readable-name";
 import {
   addressOfRow,
   connectionOf,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { join, resolve } from "node:path";
-import { isConfigFile, listProjectFiles, PATTERNS } from "../../../src/connections/import/file-patterns";
+import { isConfigFile, listProjectFiles, PATTERNS } from "../../../src/connections/import/list-files";
 import { preselect } from "../../../src/connections/import/preselect";
 import { importProject } from "./project";
 

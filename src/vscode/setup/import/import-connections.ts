@@ -1,11 +1,12 @@
 import { commands, l10n } from "vscode";
 import { groupByEnvironment } from "../../../connections/import/environments";
+import type { FoundFiles } from "../../../connections/import/list-files";
 import { scan } from "../../../connections/import/scan";
 import { throwIfAborted } from "../../../core/deadline";
 import { inform, withProgress } from "../../notifications";
 import type { Services } from "../../services";
 import { SECTION } from "../../settings";
-import { chooseFile, type FoundFiles, findFiles } from "./find-files";
+import { chooseFile, findFiles } from "./find-files";
 import { pickCandidates } from "./pick-candidates";
 import { pickProfileName } from "./pick-profile";
 import { reportSkipped } from "./report-skipped";

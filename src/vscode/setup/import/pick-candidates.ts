@@ -1,9 +1,8 @@
 import { l10n, type QuickPickItem, ThemeIcon, Uri, window, workspace } from "vscode";
-import { type Candidate, isSameAs } from "../../../connections/import/candidate";
+import type { Candidate } from "../../../connections/import/candidate";
 import type { Source } from "../../../connections/import/context";
 import { formatTarget, localUses, remarks } from "../../../connections/import/describe";
-import { preselect } from "../../../connections/import/preselect";
-import { sharesServer } from "../../../connections/import/shares-server";
+import { findOwner, preselectImport } from "../../../connections/import/preselect";
 import type { Profile } from "../../../connections/profile";
 import { shown } from "../../../core/bytes";
 import { escapeMarkup } from "../../escape-markup";
@@ -32,11 +31,8 @@ export function pickCandidates(
   pick.matchOnDescription = true;
   pick.buttons = [{ iconPath: new ThemeIcon("folder-opened"), tooltip: l10n.t("Choose a File…") }];
   pick.items = candidates.map((candidate) => buildItem(candidate, profiles));
-  const existing = profiles.flatMap(({ connections }) => connections);
-  const selected = workspace.isTrusted ? preselect(candidates, existing) : [];
-  pick.selectedItems = pick.items.filter(
-    ({ candidate }) => selected.includes(candidate) && !findOwner(candidate, profiles),
-  );
+  const selected = workspace.isTrusted ? preselectImport(candidates, profiles) : [];
+  pick.selectedItems = pick.items.filter(({ candidate }) => selected.includes(candidate));
   return new Promise<readonly Candidate[] | "chooseFile" | undefined>((resolve) => {
     pick.onDidAccept(() => {
       const items = pick.selectedItems.length ? pick.selectedItems : pick.activeItems;
@@ -51,12 +47,6 @@ export function pickCandidates(
     pick.show();
   }).finally(() => pick.dispose());
 }
-
-/** The profile that has this connection. One for production also has the server's other databases and logins. */
-const findOwner = (candidate: Candidate, profiles: readonly Profile[]): Profile | undefined =>
-  profiles.find(({ connections, production }) =>
-    connections.some((one) => isSameAs(candidate, one) || (production && sharesServer(candidate, one))),
-  );
 
 function buildItem(candidate: Candidate, profiles: readonly Profile[]): Item {
   const owner = findOwner(candidate, profiles);

@@ -1,5 +1,5 @@
 import { type Disposable, type Uri, workspace } from "vscode";
-import { isConfigFile } from "../../../connections/import/file-patterns";
+import { isConfigFile } from "../../../connections/import/list-files";
 import { type ScanResult, scan } from "../../../connections/import/scan";
 import { readFileVersions } from "../../../connections/project/file-versions";
 import { findProjectFiles } from "../import/find-files";

@@ -1,8 +1,8 @@
-import { segmentBytes } from "../core/address";
-import { clip, shown } from "../core/bytes";
-import type { Node } from "../core/contract/system";
-import { decodeName } from "../core/names/stored-forms";
-import { type Text, verbatim } from "../core/text";
+import { segmentBytes } from "../../core/address";
+import { clip, shown } from "../../core/bytes";
+import type { Node } from "../../core/contract/system";
+import { decodeName } from "../../core/names/stored-forms";
+import { type Text, verbatim } from "../../core/text";
 
 const MAX_LENGTH = 1_000;
 

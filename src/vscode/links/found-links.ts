@@ -1,5 +1,5 @@
-import { parseAddress, root } from "../core/address";
-import type { System } from "../core/contract/system";
+import { parseAddress, root } from "../../core/address";
+import type { System } from "../../core/contract/system";
 
 /** Maximum length of a line that is searched for links, since a pattern from the settings may be slow. */
 const MAX_LINE_LENGTH = 2_000;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { type LinkRule, linksIn } from "../../src/observer/found-links";
-import { systems } from "../../src/systems/index";
+import { systems } from "../../../src/systems/index";
+import { type LinkRule, linksIn } from "../../../src/vscode/links/found-links";
 
 const found = (line: string, rules: readonly LinkRule[] = []) =>
   linksIn(line, systems, rules).map(({ start, length, to }) => [

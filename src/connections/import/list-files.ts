@@ -1,7 +1,15 @@
-// Which files of a project are read.
-import { basename, dirname, relative, sep } from "node:path";
+// Chooses the files that an import reads.
+import { readdir, realpath } from "node:fs/promises";
+import { basename, dirname, join, relative, sep } from "node:path";
 import { count, text } from "../../core/text";
-import type { Skipped } from "./scan";
+import { SITE_FILES } from "./hadoop";
+import type { FileSet, Skipped } from "./scan";
+import { projectFolder } from "./spring/config";
+
+export interface FoundFiles {
+  readonly sets: readonly FileSet[];
+  readonly skipped: readonly Skipped[];
+}
 
 const NAMED_FILES = [
   ...["application*", "bootstrap*", "*compose*"].flatMap((name) => [`${name}.yml`, `${name}.yaml`]),
@@ -9,7 +17,10 @@ const NAMED_FILES = [
   ...["application*.properties", "appsettings*.json", "*devcontainer.json", ".devcontainer.json"],
   ...["core-site.xml", "hdfs-site.xml"],
 ];
-/** They are separate searches, so that message bundles and manifests cannot use up the limit of the other files. */
+/**
+ * The file names of each search. The searches are separate, so that message bundles and manifests cannot use up the
+ * limit of the other files.
+ */
 const SEARCHES = [NAMED_FILES, ["*.properties"], ["*.yml", "*.yaml"]] as const;
 const EXCLUDED_FOLDERS = [
   ...["node_modules", ".git", "target", "build/resources", "out", "dist", "vendor", ".venv", ".gradle"],
@@ -63,4 +74,21 @@ export async function listProjectFiles(
   const why = text("The search stopped after {0} files. Choose other files by hand.", count(MAX_FILES));
   const isCut = Math.max(named.length, properties.length) > MAX_FILES;
   return { files: [...known, ...others], skipped: isCut ? [{ file: root, why }] : [] };
+}
+
+/** Adds the site files in `folder`, which is the value of HADOOP_CONF_DIR. */
+export async function addHadoopFiles({ sets, skipped }: FoundFiles, folder: string | undefined): Promise<FoundFiles> {
+  if (!folder) return { sets, skipped };
+  const names = (await readdir(folder).catch(() => [])).filter((name) => SITE_FILES.includes(name.toLowerCase()));
+  if (names.length) return { sets: [...sets, { files: names.map((name) => join(folder, name)) }], skipped };
+  return { sets, skipped: [...skipped, { file: folder, why: text("HADOOP_CONF_DIR has no readable site files.") }] };
+}
+
+/**
+ * Lists one file that the user has chosen.
+ * @param root The workspace folder that contains the file. Without one, the project's folder is inferred from the path.
+ */
+export async function listChosenFile(path: string, root: string | undefined): Promise<FoundFiles> {
+  const file = root ? path : await realpath(path);
+  return { sets: [{ files: [file], root: root ?? projectFolder(dirname(file)), isChosen: true }], skipped: [] };
 }

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { child, root } from "../../src/core/address";
-import { shown } from "../../src/core/bytes";
-import { readableName } from "../../src/observer/readable-name";
-import { say } from "../support/session";
+import { child, root } from "../../../src/core/address";
+import { shown } from "../../../src/core/bytes";
+import { readableName } from "../../../src/vscode/tree/readable-name";
+import { say } from "../../support/session";
 
 describe("the readable name of a row", () => {
   const besideName = (name: string | Buffer, label = shown(name)) =>
