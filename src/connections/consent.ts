@@ -37,9 +37,9 @@ export interface Question {
 }
 
 /**
- * Lists all fields of the connection, since each of them may lead to another server than the one in the question: a
- * host map, another NameNode, a certificate authority. Of a secret it only says that there is one.
- * @param allowTrace whether the connection sets that field
+ * Builds the question that asks for consent. It lists every field that is set, since a host map, a second NameNode or a
+ * certificate authority may lead to another server than the one it names. It never shows the value of a secret.
+ * @param allowTrace True if the connection's settings have `"allowTrace": true`.
  */
 export function buildConsentQuestion(connection: Connection, system: System, allowTrace = false): Question {
   return {
@@ -52,7 +52,7 @@ export function buildConsentQuestion(connection: Connection, system: System, all
   };
 }
 
-/** What a user must know before trusting a connection. */
+/** Lists what a user must know before trusting a connection. */
 export function describeConnection({ values, foreign }: Connection, system: System, allowTrace: boolean): Text[] {
   const variables = foreign?.variables ?? [];
   return [
@@ -81,7 +81,7 @@ export const describeOrigin = (profile: string): Text =>
 
 /**
  * Identifies what agents can read in a profile from untrusted settings.
- * @param connections the fingerprints of its connections
+ * @param connections The fingerprints of the profile's connections.
  */
 export function computeAgentsFingerprint({ id, agents }: Profile, connections: readonly string[]): string {
   // Without exceptions, the fingerprint is the one that earlier releases stored.
@@ -90,7 +90,7 @@ export function computeAgentsFingerprint({ id, agents }: Profile, connections: r
   return createHash("sha256").update(serialized).digest("base64url");
 }
 
-/** What the user agrees to by allowing agents in a profile. */
+/** Builds the question that says what the user agrees to by allowing agents in a profile. */
 export function buildAgentsQuestion({ name, origin, production, connections, agents }: Profile): Question {
   const mask = agents?.mask.join(", ");
   return {
@@ -134,10 +134,10 @@ function formatValue(value: Value): string {
 
 const formatFact = ({ label, value }: Fact): Text => text("{0}: {1}", label, value);
 
-/** longest line in characters, so that the question stays readable */
+/** The most characters that a question shows of one value, so that it stays readable. */
 const MAX_LINE_LENGTH = 300;
 
-/** Says how much is left out, since the omitted part may matter. */
+/** Shortens a long value, and says how much is left out, since the omitted part may matter. */
 function whole(value: string): Text {
   const left = value.length - MAX_LINE_LENGTH;
   if (left <= 0) return verbatim(value);

@@ -27,7 +27,7 @@ export function listCounterparts(
     });
 }
 
-/** The counterparts of a place that the user is not asked about: the one of the same name, or else all. */
+/** Chooses counterparts without asking the user: the one whose connection has the same name, or else all of them. */
 export function matchCounterparts(
   place: Address,
   from: Profile | undefined,

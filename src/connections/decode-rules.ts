@@ -3,12 +3,12 @@ import { verbatim } from "../core/text";
 import { checkRules, type DecodeRules } from "../decoders/rule";
 import type { Problem, Source } from "./profile";
 
-/** The setting `clusterObserver.decode`, which is for all profiles. */
+/** The checked setting `clusterObserver.decode`, which applies to all profiles. */
 export interface SharedRules {
   readonly problems: readonly Problem[];
   /**
-   * All rules of a profile, in their order. Those of the workspace come first: “Remember…” writes there, and a project knows
-   * its data. Those of the user are for whatever the profile itself says nothing of.
+   * Merges a profile's rules with the shared ones. The workspace's rules come first, since “Remember…” writes there and
+   * a project knows its data. The profile's own follow, and then the user's.
    */
   with(own: DecodeRules): DecodeRules;
 }
@@ -25,7 +25,7 @@ export function checkSharedRules(sources: readonly Source[]): SharedRules {
   return { problems, with: (own) => mergeRules([...rulesIn(true), own, ...rulesIn(false)]) };
 }
 
-/** One list of rules, in which those of the first count before those of the others. */
+/** Merges sets of rules in their order. If a pattern occurs twice, its first rule wins. */
 function mergeRules(all: readonly DecodeRules[]): DecodeRules {
   const rules = new Map<string, string>();
   for (const [pattern, chain] of all.flatMap(Object.entries<string>))
@@ -33,7 +33,9 @@ function mergeRules(all: readonly DecodeRules[]): DecodeRules {
   return Object.fromEntries(rules);
 }
 
-/** Patterns that a value's name suggests, the likeliest first: `cart:7` belongs to `cart:*`, `/logs/a.zst` to `/logs/*.zst`. */
+/**
+ * Suggests patterns for a value's name, the likeliest first: `cart:*` for `cart:7`, or `/logs/*.zst` for `/logs/a.zst`.
+ */
 export function patternsFor(name: string): readonly string[] {
   const exact = name.replace(/[\\*?[\]]/g, "\\$&");
   // A directory, and everything below it.

@@ -5,7 +5,10 @@ import { join, sep } from "node:path";
 export const expandHome = (path: string): string =>
   path.startsWith("~/") || path.startsWith(`~${sep}`) ? join(homedir(), path.slice(2)) : path;
 
-/** The home of the account, not `HOME`: some clients start the server with almost no environment variables. */
+/**
+ * Returns the account's home directory. It prefers that to `HOME`, since some clients start the MCP server with almost
+ * no environment variables.
+ */
 export function findAccountHome(): string {
   try {
     return userInfo().homedir || homedir();

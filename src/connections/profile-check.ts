@@ -19,7 +19,8 @@ import { ASKED_FIELDS, PROFILE_FIELDS, type ProfileValues } from "./profile-fiel
 import { unknownField, ValuesCheck } from "./values-check";
 
 /**
- * Checks the profiles of all sources, the user's own first, so that no other profile can take the name of one of these.
+ * Checks the profiles of all sources in order. Pass the user's own first, so that no other profile can take their
+ * names.
  */
 export function checkProfiles(sources: readonly Source[], systems: readonly System[], env: Environment): Checked {
   const profiles = new Map<string, Profile>();
@@ -80,7 +81,7 @@ const KNOWN = [...new Set(["name", ...ASKED_FIELDS, ...Object.keys(PROFILE_FIELD
 
 const sortLetters = (word: string): string => [...new Set(word.toLowerCase())].sort().join("");
 
-/** Another case, or swapped or doubled letters: `Proxy`, `porxy`, `shh`. */
+/** Whether a key is `ssh` or `proxy` in another case, or with swapped or doubled letters, such as `porxy` or `shh`. */
 const isMisspelledRoute = (key: string): boolean =>
   ["ssh", "proxy"].some((field) => key !== field && sortLetters(key) === sortLetters(field));
 
@@ -93,9 +94,9 @@ const findInvalidFields = (entry: Readonly<Record<string, unknown>>) =>
 class ProfileCheck {
   readonly problems: Problem[] = [];
   private title: Text;
-  /** the problem that was found last, which is the one that ends a check */
+  /** The problem that was found last, which is the one that ends a check. */
   private lastProblem: Text = verbatim("");
-  /** the reason for each connection that was left out, by its name */
+  /** The reason for each connection that was left out, by its name. */
   private readonly droppedConnections = new Map<string, Text>();
 
   constructor(
@@ -116,7 +117,10 @@ class ProfileCheck {
     return undefined;
   }
 
-  /** @param profile the result of `run` */
+  /**
+   * Lists what the check has left out: the whole profile, or some of its connections.
+   * @param profile The result of `run`.
+   */
   listDropped(id: string, profile: Profile | undefined): readonly Dropped[] {
     const explain = (name: Text, problem: Text) => text("{0} has invalid settings: {1}.", name, problem);
     if (!profile) return [{ profile: id, why: explain(this.title, this.lastProblem) }];
@@ -177,7 +181,10 @@ class ProfileCheck {
     return Object.fromEntries(values);
   }
 
-  /** Settings of a workspace or of a remote machine cannot allow edits, which would happen with the user's rights. */
+  /**
+   * Returns the access that the profile gets. The settings of a workspace or remote machine cannot allow edits, which
+   * would happen with the user's rights.
+   */
   private granted(access: unknown): Access {
     if (access !== "edit") return "observe";
     if (isOwnScope(this.origin)) return access;
@@ -225,10 +232,13 @@ class ProfileCheck {
   }
 }
 
-/** longest name in characters: it appears in titles, questions and rows */
+/** The most characters in a name, which must fit into titles, questions and rows. */
 const MAX_NAME_LENGTH = 100;
 
-/** A name must not be able to add sentences to a question, or to reverse the text after it. */
+/**
+ * Whether a name is short and has only visible characters. Otherwise it could add sentences to a question, or reverse
+ * the text after it.
+ */
 const isVisible = (name: string): boolean =>
   name.trim() === shown(name.trim()) && name.trim().length <= MAX_NAME_LENGTH;
 

@@ -8,18 +8,18 @@ import { checkProfiles } from "./profile-check";
 type Entry = Readonly<Record<string, unknown>>;
 
 export interface ProfileCopy {
-  /** the original, as `entry` was made from it */
+  /** The original profile from which `entry` was made. */
   readonly profile: Profile;
-  /** the entry for the user's settings */
+  /** The entry for the user's settings. */
   readonly entry: Entry;
-  /** what the user agrees to */
+  /** The lines of the confirmation, which say what the user agrees to. */
   readonly detail: readonly Text[];
 }
 
 /**
  * Plans to copy a profile from untrusted settings to the user's own, where it allows editing and needs no consent.
- * Undefined if the copy could do more than `detail` shows: what is refused or unused here may take effect there, such
- * as a password command.
+ * Returns undefined if the copy could do more than `detail` shows. A field that is refused or unused in the original,
+ * such as a password command, could take effect in the copy.
  */
 export function planProfileCopy(raw: Entry, systems: readonly System[], env: Environment): ProfileCopy | undefined {
   const { access: _, agents, ...copied } = raw;

@@ -13,20 +13,23 @@ export type Color = (typeof COLORS)[number];
 export interface ProfileField<T> {
   /** The JSON schema for settings.json. Its descriptions are `Text`, which the manifest script translates. */
   readonly schema: Readonly<Record<string, unknown>>;
-  /** the value of a field that is absent or invalid */
+  /** The value of a field that is absent or invalid. */
   readonly fallback: T;
-  /** Why a value is invalid; undefined if it is valid. */
+  /** Returns why a value is invalid, or undefined if it is valid. */
   check?(raw: unknown): Text | undefined;
-  /** true: a profile with an invalid value is not used, since the fallback could be unsafe */
+  /** True if an invalid value disables the whole profile, since the fallback could be unsafe. */
   readonly isCritical?: boolean;
-  /** For a list or an object: returns its valid entries, and reports the others. */
+  /** Returns the valid entries of a list or an object, and reports the others. */
   read?(raw: unknown, context: ReadContext): T;
 }
 
 interface ReadContext {
-  /** the valid connections of the profile */
+  /** The valid connections of the profile. */
   readonly connections: readonly Connection[];
-  /** @param path follows the name of the field: `[2]`, or "" for the whole value */
+  /**
+   * Reports an invalid entry.
+   * @param path The part after the field's name, such as `[2]`, or "" for the whole value.
+   */
   report(path: string, why: Text): void;
 }
 
@@ -46,13 +49,16 @@ export const decodeSchema = <Description>(markdownDescription: Description) => (
 
 /** The permission for coding agents to read a profile. */
 export interface AgentAccess {
-  /** the names and paths of the fields that are masked beside secrets */
+  /** The names and paths of the fields that are masked in addition to secrets. */
   readonly mask: readonly string[];
-  /** Names that mask nothing, such as that of a queue `password-reset`. */
+  /** The names that are exempt from masking, such as that of a queue `password-reset`. */
   readonly except?: readonly string[];
 }
 
-/** An unknown member is invalid, since a misspelled `mask` would expose its fields. So is a list in one string. */
+/**
+ * Whether a value is a valid object for `agents`. An unknown member is invalid, since a misspelled `mask` would expose
+ * its fields. Several names in one string are invalid for the same reason.
+ */
 const isAgentAccess = (raw: unknown): raw is Partial<AgentAccess> =>
   isRecord(raw) &&
   Object.entries(raw).every(
@@ -165,9 +171,9 @@ function readSearchPlaces(raw: unknown, { connections, report }: ReadContext): r
 
 /** A question of the wizard. Fields that no question sets are kept as they are written in the settings. */
 export interface ProfileQuestion {
-  /** the field whose value the wizard's menu shows */
+  /** The field whose value the wizard's menu shows. */
   readonly field: ProfileFieldName;
-  /** a codicon */
+  /** The name of a codicon. */
   readonly icon: string;
   readonly label: Text;
   readonly prompt: Text;

@@ -7,14 +7,14 @@ import type { ProfileValues } from "./profile-fields";
 
 /** A named environment: a validated entry of `clusterObserver.profiles`. */
 export interface Profile extends ProfileValues {
-  /** the authority in its addresses; see `profileId` */
+  /** The authority in the profile's addresses. See `profileId`. */
   readonly id: string;
   readonly name: string;
   readonly origin: SettingsScope;
   readonly connections: readonly Connection[];
   /**
-   * The names of the connections that have `"allowTrace": true`; absent: none. It is not part of a `Connection`, so that
-   * setting it closes no session and changes no fingerprint.
+   * The names of the connections that have `"allowTrace": true`, if any. The field is not part of a `Connection`, so
+   * that setting it closes no session and changes no fingerprint.
    */
   readonly allowTrace?: readonly string[];
 }
@@ -31,10 +31,10 @@ export const isOwnScope = (origin: SettingsScope): boolean => origin === "user" 
 
 /** A problem in one profile. The other profiles stay usable. */
 export interface Problem {
-  /** the profile's name, or "number 3" where it has none */
+  /** The profile's name, or its position, such as "number 3", if it has none. */
   readonly profile: Text;
   readonly origin: SettingsScope;
-  /** as in the settings: `connections[1].url` */
+  /** The path of the field in the settings, such as `connections[1].url`. */
   readonly field: string;
   readonly why: Text;
 }
@@ -45,11 +45,11 @@ export interface Checked {
   readonly dropped: readonly Dropped[];
 }
 
-/** A profile or a connection that was left out, so that its addresses can get the reason. */
+/** A profile or connection that was left out as invalid. Calls to its addresses fail with the reason. */
 export interface Dropped {
-  /** the id of the profile */
+  /** The ID of the profile. */
   readonly profile: string;
-  /** absent: the whole profile */
+  /** The name of the connection. It is absent if the whole profile was left out. */
   readonly connection?: string;
   readonly why: Text;
 }
@@ -65,7 +65,7 @@ export function explainDropped(dropped: readonly Dropped[], address: Address): F
 
 export interface Source {
   readonly origin: SettingsScope;
-  /** the raw value of the setting */
+  /** The raw value of the setting. */
   readonly value: unknown;
 }
 
@@ -83,7 +83,7 @@ interface InspectedSetting {
 
 /**
  * Splits a setting by its origin.
- * @param isRemote whether the extension runs on another machine than the window
+ * @param isRemote True if the extension runs on another machine than the window.
  */
 export function splitByScope(found: InspectedSetting, isRemote: boolean): readonly Source[] {
   const { globalValue, globalLocalValue, globalRemoteValue, workspaceValue, workspaceFolderValue } = found;
@@ -99,7 +99,10 @@ export function splitByScope(found: InspectedSetting, isRemote: boolean): readon
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** The id is in lower case, like the authority of a Uri. Characters that an authority cannot contain become `-`. */
+/**
+ * Derives a profile's ID from its name. The ID is in lower case, like the authority of a Uri, and has `-` for
+ * characters that an authority cannot contain.
+ */
 export function profileId(name: string): string {
   return name
     .trim()
@@ -115,8 +118,9 @@ export function freeName(wanted: string, taken: ReadonlySet<string>): string {
 }
 
 /**
- * A field named `locks.masters` stands in the settings as `"locks": { "masters": … }`; everywhere else it is a field
- * like any other: `{ locks: { masters: [] } }` → `{ "locks.masters": [] }`, for the objects that `names` has.
+ * Flattens the objects of the settings into dotted fields: `{ locks: { masters: [] } }` becomes
+ * `{ "locks.masters": [] }`.
+ * @param names The declared field names. Only objects that occur in them are flattened.
  */
 export function flattened(names: readonly string[], raw: Readonly<Record<string, unknown>>): Record<string, unknown> {
   const groups = listFieldGroups(names);
@@ -128,7 +132,7 @@ export function flattened(names: readonly string[], raw: Readonly<Record<string,
   return Object.fromEntries(flat);
 }
 
-/** The way back; the order is that of the first field of each object. */
+/** Reverses `flattened`. Each object takes the position of its first field. */
 export function nested<T>(flat: Readonly<Record<string, T>>): Record<string, T | Record<string, T>> {
   const fields = Object.entries(flat);
   const groups = Map.groupBy(
@@ -147,13 +151,13 @@ export function nested<T>(flat: Readonly<Record<string, T>>): Record<string, T |
   );
 }
 
-/** The names of the objects: `locks`. */
+/** Lists the objects that hold dotted fields, such as `locks` for `locks.masters`. */
 export const listFieldGroups = (names: readonly string[]): ReadonlySet<string> =>
   new Set(names.filter((name) => name.includes(".")).map(parseFieldGroup));
 
 const parseFieldGroup = (name: string): string => name.slice(0, name.indexOf("."));
 
-/** What is wrong with the type of a field's value, or nothing. */
+/** Returns what is wrong with the type of a field's value, or undefined if it fits. */
 export function typeProblem(field: Field, raw: unknown): Text | undefined {
   const isText = (value: unknown) => typeof value === "string";
   switch (field.type) {

@@ -72,18 +72,21 @@ export function pickRouteFields(values: Values): SecretOwner["route"] {
 }
 
 export interface Machine {
-  /** a random id */
+  /** The machine's random ID. */
   readonly id: string;
-  /** whether that is another machine than the window's */
+  /** True if the extension runs on another machine than the window. */
   readonly isRemote: boolean;
-  /** the `id` of the workspace's `StoredProject` */
+  /** The `id` of the workspace's `StoredProject`. */
   readonly project?: string;
 }
 
 const TLS = "TLS";
 const ANY_NAME = "any name";
 
-/** The names that the servers' certificates must have; "TLS" stands for the host's own name. Empty without TLS. */
+/**
+ * Describes a connection's security by the names that its servers' certificates must have, with "TLS" for the host's
+ * own name. The result is empty if any server lacks TLS.
+ */
 export function securityOf(system: System, values: Values): string {
   const servers = networkServers(system, values);
   if (servers.some(({ tls }) => !tls)) return "";
@@ -92,7 +95,10 @@ export function securityOf(system: System, values: Values): string {
     .join();
 }
 
-/** All servers of a connection get the same login, so one without TLS would expose it. */
+/**
+ * Returns a problem if only some servers of a connection use TLS. All get the same login, so the others would expose
+ * it.
+ */
 export function mixedSecurity(
   system: System,
   values: Values,

@@ -22,7 +22,9 @@ import { type Dropped, explainDropped } from "./profile";
 export type ConnectionState =
   | { readonly state: "closed" }
   | { readonly state: "connecting" }
-  /** `latency`: milliseconds that opening took */
+  /**
+   * The session is open. `latency` is the milliseconds that opening took, or 0 after it has recovered from a failure.
+   */
   | { readonly state: "connected"; readonly latency: number }
   | { readonly state: "failed"; readonly failure: Failure };
 
@@ -38,16 +40,16 @@ export interface SessionHost extends RouteHost, Pick<SessionContext, "rememberLo
   /** Decodes values by the rules of a profile. */
   readonly decoder?: (profile: string, registry?: SchemaRegistry) => ValueDecoder;
   readonly loadKerberos?: () => unknown;
-  /** Called before anything is sent. Throws a failure where the connection may not be opened. */
+  /** Throws a failure if the connection may not be opened. The pool calls it before anything is sent. */
   assertAllowed(connection: Connection): void;
-  /** Absent: no connection allows traces. */
+  /** Whether a connection's `allowTrace` is in effect. Without this method, it never is. */
   allowsTrace?(connection: Connection): boolean;
 }
 
 /** A connection of the settings, and its session where there is one. */
 class Entry {
   readonly key: string;
-  /** as failures name it: "Redis at localhost:6379" */
+  /** The server as failures name it, such as "Redis at localhost:6379". */
   readonly server: Text;
   readonly closing = new AbortController();
   readonly rejectedLogins = new RejectedLogins();
@@ -75,11 +77,11 @@ export class SessionPool {
   private readonly entries = new Map<string, Entry>();
   private readonly listeners = new Listeners<[connection: Connection, closedFrom?: ConnectionState]>();
   /**
-   * Called whenever the state of a connection changes. After `close`, it also gets the state that was ended. Returns the
-   * way to stop listening.
+   * Adds a listener for changes of a connection's state, and returns a function that removes it. After `close`, the
+   * listener also gets the state that was ended.
    */
   readonly onDidChange = this.listeners.add;
-  /** kept after a session ends, as long as the profile has the connection */
+  /** The log of sent requests for each connection. It outlasts a session, as long as the profile has the connection. */
   private readonly sentLogs = new Map<string, SentLog>();
   private dropped: readonly Dropped[] = [];
 
@@ -126,7 +128,9 @@ export class SessionPool {
     return this.entries.get(connectionKey(address))?.historyKey;
   }
 
-  /** The same text for connections that lead to the same data, also in another process. Store only a digest of it. */
+  /**
+   * Returns a key that is equal for connections to the same data, also in another process. Store only a digest of it.
+   */
   identifyServers(address: Address): string | undefined {
     const { system, connection } = this.entries.get(connectionKey(address)) ?? {};
     if (!system || !connection) return undefined;
@@ -139,7 +143,7 @@ export class SessionPool {
     return this.entries.get(entryKey(connection))?.state ?? { state: "closed" };
   }
 
-  /** What was sent over a connection, by all of its sessions. */
+  /** Returns the log of the requests that all sessions of a connection have sent. */
   sent(connection: Connection): SentLog {
     const key = entryKey(connection);
     return getOrCreate(this.sentLogs, key, () => new SentLog());
@@ -157,12 +161,15 @@ export class SessionPool {
     return this.guarded(entry, signal, (inner) => call(session, inner));
   }
 
-  /** The dialer and the credentials that the sessions of a connection use. Connects to nothing. */
+  /** Returns the dialer and the credentials that the sessions of a connection use, without connecting. */
   async access(address: Address): Promise<ConnectionAccess> {
     return this.getAccess(this.allowedEntry(address));
   }
 
-  /** Lets the next calls repeat rejected or canceled logins, also to routes. For actions of the user, never for polls. */
+  /**
+   * Lets the next calls repeat rejected or canceled logins, also to routes. Call it for the user's actions, never for
+   * polls.
+   */
   allowRetry(): void {
     for (const { access, rejectedLogins } of this.entries.values()) {
       rejectedLogins.allowRetry();
@@ -175,7 +182,7 @@ export class SessionPool {
 
   /**
    * Lets the next calls repeat rejected logins to servers, but not to routes, which may ask the user.
-   * @param scope a connection, a profile if its connection is empty, or all profiles if both are
+   * @param scope One connection, a whole profile if `connection` is empty, or all profiles if `profile` is empty too.
    */
   allowLogin(scope: Pick<Address, "profile" | "connection">): void {
     for (const { connection, rejectedLogins } of this.entries.values())
@@ -206,7 +213,10 @@ export class SessionPool {
     return entry;
   }
 
-  /** Outside the deadline of the call, because ssh may ask the user. The login has a deadline of its own. */
+  /**
+   * Waits for the SSH tunnel outside the deadline of the call, because ssh may ask the user. The login has a deadline
+   * of its own.
+   */
   private awaitTunnel(entry: Entry, signal: AbortSignal): Promise<void> {
     const ready = () => {
       entry.tunnelReady ??= this.openTunnel(entry).finally(() => {
@@ -233,7 +243,7 @@ export class SessionPool {
     }
   }
 
-  /** All callers share one attempt to open. If a caller gives up, the attempt continues for the others. */
+  /** Returns the session, and opens it if necessary. All callers share one attempt, which continues if one gives up. */
   private async open(entry: Entry, signal: AbortSignal): Promise<Session> {
     return this.within(2, entry, signal, async () => {
       if (entry.session) return entry.session;
@@ -336,7 +346,7 @@ export class SessionPool {
     const ms = this.host.timeout() * times;
     const { server } = entry;
     return endable(server, signal, call, (stop) => {
-      const timer = setTimeout(() => stop(timedOut(server, ms)), ms * LONGER + GRACE_MS * times);
+      const timer = setTimeout(() => stop(timedOut(server, ms)), ms * TIMEOUT_FACTOR + GRACE_MS * times);
       return () => clearTimeout(timer);
     });
   }
@@ -372,7 +382,10 @@ export class SessionPool {
     this.listeners.fire(entry.connection);
   }
 
-  /** Anything but a `Failure` is a bug of this extension, so the log gets its stack. */
+  /**
+   * Turns any error into a `Failure`. One that is not yet a `Failure` is a bug of this extension, so the log gets its
+   * stack.
+   */
   private asFailure(error: unknown, connection: Connection): Failure {
     noteConnection(error, connectionAddress(connection));
     if (isFailure(error)) return blamePasswordCommand(error, connection.values);
@@ -395,14 +408,19 @@ const SERVER_FIELDS = [
 const hasSameServers = (system: System, { values: one }: Connection, { values: other }: Connection): boolean =>
   system.endpoint(one) === system.endpoint(other) && SERVER_FIELDS.every((name) => same(one[name], other[name]));
 
-/** The name of all logins that opening a session takes, among `RejectedLogins`. */
+/** The key in `RejectedLogins` for all logins that are part of opening a session. */
 const SESSION_LOGIN = "session";
 
-const LONGER = 1.05;
-/** A session starts its own timer later than the pool, after its code has loaded. That delay does not scale with the timeout. */
+const TIMEOUT_FACTOR = 1.05;
+/**
+ * The extra time that the pool gives a session. A session starts its own timer later than the pool, after its code has
+ * loaded. That delay does not scale with the timeout.
+ */
 const GRACE_MS = 250;
 
-/** The same for all addresses of a connection. The id of a profile has no slash. */
+/**
+ * Returns a key that is equal for all addresses of a connection. It is unambiguous, since a profile's ID has no slash.
+ */
 export const connectionKey = ({ profile, connection }: Pick<Address, "profile" | "connection">): string =>
   `${profile}/${connection}`;
 

@@ -8,7 +8,7 @@ export const BATCH_LINE_BREAK = "ERR_BATCH_LINE_BREAK";
 
 export const HAS_PROCESS_GROUPS = process.platform !== "win32";
 
-/** Like `spawn` without a shell, but on Windows it also starts batch files, such as `npm` and `az`. */
+/** Works like `spawn` without a shell, but on Windows it also starts batch files, such as `npm` and `az`. */
 export function spawnProgram(
   program: string,
   args: readonly string[],
@@ -32,11 +32,11 @@ export function killWindowsTree(child: ChildProcess): void {
     .on("exit", end);
 }
 
-/** Windows ignores the case of variables, but a copy of the environment does not. */
+/** Reads a variable whatever the case of its name. Windows ignores the case, but a copy of the environment does not. */
 const readVariable = (environment: Environment, name: string): string | undefined =>
   Object.entries(environment).find(([key]) => key.toUpperCase() === name)?.[1];
 
-/** Looks a program up by PATH and PATHEXT. Undefined if it is not found, or is no batch file. */
+/** Looks a program up by PATH and PATHEXT. Returns undefined if it is not found, or is not a batch file. */
 export function findBatchFile(
   program: string,
   cwd: string,

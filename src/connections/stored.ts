@@ -4,7 +4,10 @@
  * settings (package.json), the addresses of tabs (core/address.ts) and webview state (`Choices` in the panel protocol).
  */
 
-/** In `workspaceState`: the fingerprints of the connections and `agents` that the user has allowed, as a `string[]`. */
+/**
+ * The `workspaceState` key of a `string[]` with the fingerprints of the connections, `allowTrace` fields and `agents`
+ * that the user has allowed.
+ */
 export const CONSENT_KEY = "allowedConnections";
 
 /**
@@ -16,10 +19,10 @@ export const HASHED_DEFAULTS = {
   legacy: ["kafka.ssl"],
 } as const;
 
-/** In `workspaceState`: a `StoredProject`. */
+/** The `workspaceState` key of a `StoredProject`. */
 export const PROJECT_KEY = "project";
 
-/** What the user has made of the servers that the workspace's files name. It has no secrets. */
+/** The user's decisions about the servers that the workspace's files name. They contain no secrets. */
 export interface StoredProject {
   /** A UUID, which is part of the keys of the profile's secrets. */
   readonly id: string;
@@ -41,29 +44,33 @@ export interface AcceptedServer {
   readonly secretFields: readonly string[];
 }
 
-/** In `workspaceState`: a `StoredWatch[]`. */
+/** The `workspaceState` key of a feature's `StoredWatch[]`. */
 export const watchesKey = (feature: string): string => `${feature}.watches`;
 
 export interface StoredWatch {
-  /** `cluster://profile/connection` */
+  /** The connection's address, as `cluster://profile/connection`. */
   readonly connection: string;
-  /** a consumer group, or a lock as `[db/]name[@host:port[/db]]` with the name escaped as in an address */
+  /** The watched consumer group, or the lock as `[db/]name[@host:port[/db]]` with the name escaped as in an address. */
   readonly id: string;
-  /** the state of the last notification: a lag verdict, `free`, `leaked`, `held <holder>` or `warned <holder>` */
+  /** The state of the last notification: a lag verdict, `free`, `leaked`, `held <holder>` or `warned <holder>`. */
   readonly told?: unknown;
 }
 
-/** 163ce28 did not escape `](` in the names of locks. The names of consumer groups are never escaped. */
+/**
+ * Escapes `](` in a stored lock name, which build 163ce28 did not do. The names of consumer groups are never escaped.
+ */
 export const upgradeWatchId = (key: string, id: string): string =>
   key === watchesKey("locks") ? id.replaceAll("](", "]~28") : id;
 
-/** In `workspaceState`: the addresses of a tree's expanded rows, oldest first, as a `string[]`. */
+/** The `workspaceState` key of a `string[]` with the addresses of a tree's expanded rows, oldest first. */
 export const expandedRowsKey = (system: string): string => `${system}.expandedRows`;
 
-/** In `workspaceState`: `cluster://profile/connection`, where the workspace's files for a system are sent. */
+/**
+ * The `workspaceState` key of the `cluster://profile/connection` to which the workspace's files for a system are sent.
+ */
 export const fileConnectionKey = (system: string): string => `${system}.fileConnection`;
 
-/** In `workspaceState`: a `StoredTraces`. */
+/** The `workspaceState` key of a `StoredTraces`. */
 export const MARK_TRACES_KEY = "markTraces";
 
 /**
@@ -72,111 +79,136 @@ export const MARK_TRACES_KEY = "markTraces";
  */
 export type StoredTraces = Readonly<Record<string, boolean>>;
 
-/** `true` in `workspaceState`: the offer of marks before debug sessions was declined here, or before 0.5.0 only made. In `globalState`: never offer them. */
+/**
+ * The key of a flag that stops the offer of marks before debug sessions. In `workspaceState`, the offer was declined in
+ * this workspace, or before 0.5.0 only made. In `globalState`, it is never made.
+ */
 export const MARK_OFFERED_KEY = "markOnDebugOffered";
 
-/** `true` in `globalState`: the user has been told what a profiler costs, and has started one. */
+/**
+ * The `globalState` key of a flag that is set once the user has been told what a profiler costs, and has started one.
+ */
 export const PROFILER_CONFIRMED_KEY = "profilerConfirmed";
 
-/** In `globalState`: a `StoredHold[]`. It is a cache: without it, locks only show a shorter hold time. */
+/** The `globalState` key of a `StoredHold[]`. It is a cache: without it, locks only show a shorter hold time. */
 export const LOCK_HOLDS_KEY = "lockHolds";
 
-/** In the user's home: files `holds-UUID.json`, each with a `StoredHold[]`. Other versions may read them. */
+/**
+ * The folder in the user's home with the files `holds-UUID.json`. Each has a `StoredHold[]`, which other versions may
+ * read.
+ */
 export const HOLDS_FOLDER = [".cluster-observer", "locks"] as const;
 
 /** The digest of a lock's database, name and value; then since when it is held and when it expires, in milliseconds since 1970. */
 export type StoredHold = readonly [digest: string, since: number, end: number];
 
 /**
- * In the global storage folder: files `lag-SERVERS-UUID.json` with a `GroupMemory[]` (`features/lag/past/memory.ts`), and
- * `locks-SERVERS-UUID.json` with a `Sighting[]` (`features/locks/sightings.ts`). SERVERS is a digest. It is a cache.
+ * The folder in global storage that caches the monitors' history. A file `lag-SERVERS-UUID.json` has a `GroupMemory[]`
+ * (`features/lag/past/memory.ts`), and `locks-SERVERS-UUID.json` a `Sighting[]` (`features/locks/sightings.ts`).
+ * SERVERS is a digest.
  */
 export const HISTORY_FOLDER = "history";
 
-/** In `workspaceState`: the findings that the next run checks again, as `observer/changes/open-findings.ts` declares them. */
+/** The `workspaceState` key of the findings that the next run checks again. See `observer/changes/open-findings.ts`. */
 export const OPEN_FINDINGS_KEY = "openFindings";
 
-/** In the user's home: the same for the command line, in one file for each working directory. */
+/** The folder in the user's home with the command line's open findings, in one file for each working directory. */
 export const FINDINGS_FOLDER = [".cluster-observer", "findings"] as const;
 
-/** In `workspaceState`: the shapes of the last runs, as `observer/changes/previous-runs.ts` declares them. */
+/** The `workspaceState` key of the shapes of the last runs. See `observer/changes/previous-runs.ts`. */
 export const PREVIOUS_RUNS_KEY = "previousRuns";
 
-/** In `workspaceState`: the last result of the Changes panel, as `observer/runs/last-result.ts` declares it. */
+/** The `workspaceState` key of the last result of the Changes panel. See `observer/runs/last-result.ts`. */
 export const LAST_RESULT_KEY = "lastResult";
 
-/** In `globalState`: the types of collections that a click opens as JSON, such as `hash`, as a `string[]`. */
+/** The `globalState` key of a `string[]` with the types of collections that a click opens as JSON, such as `hash`. */
 export const JSON_TYPES_KEY = "jsonCollectionTypes";
 
-/** In `workspaceState`: the fields that the user has chosen as columns, as a `string[]` for each `<panel> <address>`. */
+/**
+ * The `workspaceState` key of the fields that the user has chosen as columns: a `string[]` for each
+ * `<panel> <address>`.
+ */
 export const CHOSEN_FIELDS_KEY = "chosenFields";
 
-/** In `workspaceState`: a `StoredEdit[]` of the edits that are being applied. Those that a start finds did not finish. */
+/**
+ * The `workspaceState` key of a `StoredEdit[]` with the running edits. Any that are there at startup did not finish.
+ */
 export const RUNNING_EDITS_KEY = "runningEdits";
 
-/** It has neither input nor plan: those may hold secrets, and an edit never continues without a new confirmation. */
+/**
+ * The record of a running edit. It has neither input nor plan: those may hold secrets, and an edit never continues
+ * without a new confirmation.
+ */
 export interface StoredEdit {
-  /** as its progress notification shows it */
+  /** The title of the edit's progress notification. */
   readonly title: string;
-  /** the name of its first target, or of the profile if it changes several connections */
+  /** The name of the edit's first target, or of the profile if it changes several connections. */
   readonly place: string;
-  /** of that place */
+  /** The address of `place`. */
   readonly address: string;
 }
 
-/** In `globalState`: a `StoredFavorite[]`. */
+/** The `globalState` key of a `StoredFavorite[]`. */
 export const FAVORITES_KEY = "favorites";
 
 export interface StoredFavorite {
-  /** of a row, or of the place that a search starts at */
+  /** The address of a row, or of the place that a search starts at. */
   readonly address: string;
   readonly label: string;
-  /** a codicon's name */
+  /** The name of a codicon. */
   readonly icon: string;
-  /** true: a click opens its document; absent: reveals its row */
+  /** True if a click opens the item's document. Otherwise it reveals the row. */
   readonly isDocument?: boolean;
-  /** true: it opens the table of its entries instead */
+  /** True if a click opens the table of the item's entries instead. */
   readonly opensEntries?: boolean;
-  /** for a search: `SearchChoices` of the panel protocol */
+  /** The `SearchChoices` of the panel protocol, if the favorite is a search. */
   readonly search?: unknown;
 }
 
-/** In the global storage folder: a UUID, which is part of each secret key. */
+/** The file in global storage with the machine's UUID, which is part of each secret key. */
 export const MACHINE_ID_FILE = "machine-id";
 
-/** In the global storage folder: the saved drafts of edits, each named by the SHA-256 of its uri. */
+/** The folder in global storage with the saved drafts of edits, each named by the SHA-256 of its uri. */
 export const DRAFTS_FOLDER = "drafts";
 
-/** In the workspace's storage folder, or without a workspace in the global one: a `.redis` file for each console. */
+/**
+ * The folder with a `.redis` file for each console. It is in the workspace's storage, or in global storage if there is
+ * no workspace.
+ */
 export const CONSOLES_FOLDER = "consoles";
 
-/** In the global storage folder: a folder for each checkpoint, as `observer/checkpoints/checkpoint.ts` declares it. */
+/** The folder in global storage with a subfolder for each checkpoint. See `observer/checkpoints/checkpoint.ts`. */
 export const CHECKPOINTS_FOLDER = "checkpoints";
 
-/** In the global storage folder: a folder for each edit that can be undone, as `observer/undo/` writes it. */
+/** The folder in global storage with a subfolder for each edit that can be undone. See `observer/undo/`. */
 export const UNDO_FOLDER = "undo";
 
-/** In the global storage folder: starts the MCP server. Users have its path in the configuration of their agents. */
+/**
+ * The files in global storage that start the MCP server. Users have their path in the configuration of their agents.
+ */
 export const LAUNCHER_FILES = { posix: "cluster-observer", windows: "cluster-observer.cjs" } as const;
 
-/** In the user's home: a file `NAME.json` with a `StoredWindow` for each window that allows agents, while it runs. */
+/**
+ * The folder in the user's home where each running window that allows agents has a `StoredWindow` in a file
+ * `NAME.json`.
+ */
 export const WINDOWS_FOLDER = [".cluster-observer", "windows"] as const;
 
-/** An MCP server of another version may read it. */
+/** The record by which an MCP server finds a window. A server of another version may read it. */
 export interface StoredWindow {
-  /** the same for all windows of an editor with this workspace, and after a reload */
+  /** An ID that is the same for all windows of an editor with this workspace, and after a reload. */
   readonly id: string;
-  /** the paths of the workspace's folders */
+  /** The paths of the workspace's folders. */
   readonly folders: readonly string[];
-  /** the name of the machine */
+  /** The name of the machine. */
   readonly host: string;
-  /** when the window began to listen, in milliseconds since 1970 */
+  /** When the window began to listen, in milliseconds since 1970. */
   readonly since: number;
-  /** the path of the socket or pipe */
+  /** The path of the socket or pipe. */
   readonly socket: string;
-  /** the secret that a client sends */
+  /** The secret that a client sends. */
   readonly token: string;
-  /** the secret that the window responds with */
+  /** The secret that the window responds with. */
   readonly proof: string;
 }
 
@@ -185,15 +217,15 @@ export interface SecretOwner {
   readonly endpoint: string;
   readonly user: string;
   readonly field: string;
-  /** only for connections from untrusted settings */
+  /** The connection's fingerprint, if it comes from untrusted settings. */
   readonly fingerprint?: string;
-  /** only for connections through SSH or a proxy */
+  /** The fields of the route, if the connection goes through SSH or a proxy. */
   readonly route?: Readonly<Record<string, string>>;
-  /** only for the connections of a project's profile */
+  /** The project, if the connection belongs to a project's profile. */
   readonly project?: string;
 }
 
-/** In secret storage. The keys of 163ce28 have no `scope`. */
+/** Builds the key of a secret in VS Code's secret storage. The keys of build 163ce28 have no `scope`. */
 export function secretKey(owner: SecretOwner, ...scope: [machine: string, security: string] | []): string {
   const { system, endpoint, user, field, fingerprint, route, project } = owner;
   const limits = [fingerprint, route, project].filter(Boolean);

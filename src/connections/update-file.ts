@@ -11,7 +11,8 @@ const RETRY_DELAY = 20;
 /**
  * Changes a file of the user without losing what an editor or another process saves meanwhile. If the file has changed
  * by the time its new content is ready, that is computed again.
- * @param change gets undefined if there is no such file, and returns undefined to leave the file as it is
+ * @param change Computes the new content. It gets undefined if there is no file, and returns undefined to change
+ *   nothing.
  */
 export async function updateFile(
   path: string,
@@ -38,7 +39,10 @@ function ignoreMissing(error: NodeJS.ErrnoException): undefined {
   if (error.code !== "ENOENT") throw error;
 }
 
-/** A leftover is not taken over, since two processes could do that at once. */
+/**
+ * Takes the lock file, and returns a function that releases it. A leftover lock is not taken over, since two processes
+ * could do that at once.
+ */
 async function lock(path: string): Promise<() => Promise<void>> {
   for (;;) {
     try {

@@ -2,17 +2,17 @@ import { unescape as percentDecode } from "node:querystring";
 
 /** A URL, split at its login. */
 export interface UrlLogin {
-  /** with `://` */
+  /** The scheme, including `://`. */
   readonly scheme: string;
   readonly user: string;
   readonly password: string;
-  /** what follows the `@` */
+  /** The part of the URL after the `@`. */
   readonly rest: string;
-  /** true: the password itself is written in the settings */
+  /** True if the password itself is written in the settings, rather than a variable. */
   readonly isExposed: boolean;
 }
 
-/** The colon inside `${env:NAME}` does not end the user. */
+/** Matches the scheme, user, password and rest of a URL. The colon inside `${env:NAME}` does not end the user. */
 const LOGIN = /^([\w+.-]+:\/\/)((?:[^:/?#]|(?<=\$\{env):)*)(?::([^/?#]*))?@(.*)$/;
 
 export const isVariable = (written: string): boolean => /^\$\{env:[^}]+\}$/.test(written);
@@ -20,7 +20,7 @@ export const isVariable = (written: string): boolean => /^\$\{env:[^}]+\}$/.test
 /**
  * Finds the login in a URL of the settings. A variable that holds a whole URL is percent-encoded; one that holds only
  * the user or the password is not.
- * @param fill replaces each `${env:NAME}`
+ * @param fill Replaces each `${env:NAME}` with its value.
  */
 export function splitLogin(written: string, fill: (part: string) => string): UrlLogin | undefined {
   const inline = LOGIN.exec(written.trim());

@@ -32,14 +32,16 @@ const fingerprintAgents = (profile: Profile): string =>
  */
 export class Consent {
   private readonly listeners = new Listeners<[connection: Connection]>();
-  /** Returns a function that removes the listener. */
+  /** Adds a listener for newly allowed connections, and returns a function that removes it. */
   readonly onDidAllow = this.listeners.add;
-  /** fingerprints whose prompt is open */
+  /** The fingerprints whose prompt is open. */
   private readonly asking = new Set<string>();
-  /** fingerprints of the `allowTrace` fields that the user was asked about, so that a refusal lasts until a reload */
+  /**
+   * The fingerprints of the `allowTrace` fields that the user was asked about, so that a refusal lasts until a reload.
+   */
   private readonly askedTraces = new Set<string>();
 
-  /** @param setsAllowTrace whether the settings give a connection that field */
+  /** @param setsAllowTrace Tells whether a connection's settings have `"allowTrace": true`. */
   constructor(
     private readonly host: ConsentHost | undefined,
     private readonly setsAllowTrace: (connection: Connection) => boolean,
@@ -103,8 +105,8 @@ export class Consent {
   }
 
   /**
-   * Like `assertAllowed`, for a profile's `agents`. That needs consent of its own: otherwise a commit could expose a
-   * connection that the user has allowed for their own use, or remove a masked field.
+   * Works like `assertAllowed`, for a profile's `agents`. That needs consent of its own: otherwise a commit could
+   * expose a connection that the user has allowed for their own use, or remove a masked field.
    */
   assertAgentsAllowed(profile: Profile): void {
     if (this.allowsAgents(profile)) return;

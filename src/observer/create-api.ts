@@ -5,7 +5,9 @@ import type { FrontEnd } from "./operations/call";
 import type { OperationName, Results } from "./operations/operations";
 import { listProfiles } from "./operations/profiles";
 
-/** The operations as the methods of src/api.ts. Their code is loaded with the first call, so activation does without. */
+/**
+ * Offers the operations as the methods of src/api.ts. Their code is loaded with the first call, not during activation.
+ */
 export function createApi<Link>(observer: Observer, frontEnd: FrontEnd<Link>): ClusterObserverApi<Link> {
   const method =
     <Name extends OperationName>(name: Name) =>
@@ -37,7 +39,10 @@ export function createApi<Link>(observer: Observer, frontEnd: FrontEnd<Link>): C
   };
 }
 
-/** For results that were released as arrays. The members are not enumerable, so the array still equals a plain one. */
+/**
+ * Adds `complete` and `why` to a result that was released as an array. They are not enumerable, so the array still
+ * equals a plain one.
+ */
 function withCompleteness<T>(items: readonly T[], { complete, why }: ApiCompleteness): readonly T[] & ApiCompleteness {
   const members = { complete: { value: complete }, ...(why !== undefined && { why: { value: why } }) };
   return Object.defineProperties(items, members) as readonly T[] & ApiCompleteness;

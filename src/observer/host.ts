@@ -12,15 +12,15 @@ import type { SchemaFiles } from "../decoders/schemas/schema-file";
 export interface ObserverHost extends RouteHost, Pick<SessionHost, "setting" | "loadKerberos"> {
   /** The raw values of a setting, by the scope that defines them. Call `profiles.reload` after a change. */
   sources(setting: "profiles" | "decode" | "findings"): readonly Source[];
-  /** the variables that `${env:NAME}` can name */
+  /** The variables that `${env:NAME}` can name. */
   readonly environment: Environment;
   /** Writes one line, from which known secrets are already removed. */
   log(line: string, level: "info" | "error"): void;
-  /** Absent: secrets come only from the environment and from commands. */
+  /** Reads a stored secret. Without it, secrets come only from the environment and from commands. */
   readonly storedSecret?: SessionHost["secret"];
-  /** the files that decoding rules name; absent: there are none */
+  /** The access to the schema files that decoding rules name, if the host has any. */
   readonly schemaFiles?: SchemaFiles;
-  /** Absent: connections from untrusted settings are never opened. */
+  /** The prompts and storage for consent. Without them, connections from untrusted settings are never opened. */
   readonly consent?: ConsentHost;
   /** The editor's own storage for the starts of lock holds. */
   readonly lockHolds?: HoldStore;
@@ -29,13 +29,15 @@ export interface ObserverHost extends RouteHost, Pick<SessionHost, "setting" | "
    * command line does not depend on what a window has seen.
    */
   readonly historyFolder?: string;
-  /** Keeps the findings of a run for the next one. Absent: they stay in memory. */
+  /** The store that keeps the findings of a run for the next one. Without it, they stay in memory. */
   readonly openFindings?: ListStore<unknown>;
-  /** Keeps the shapes of runs for the next ones. Absent: they stay in memory. */
+  /** The store that keeps the shapes of runs for the next ones. Without it, they stay in memory. */
   readonly previousRuns?: ListStore<unknown>;
-  /** true: the starts of lock holds are shared with the user's other processes; see `monitors/holds-folder.ts` */
+  /** True if the starts of lock holds are shared with the user's other processes. See `monitors/holds-folder.ts`. */
   readonly sharesLockHolds?: boolean;
-  /** true: the files of this machine have addresses. Only the command line sets it, whose user can read them anyway. */
+  /**
+   * True if the files of this machine have addresses. Only the command line sets it, whose user can read them anyway.
+   */
   readonly hasLocalFiles?: boolean;
 }
 

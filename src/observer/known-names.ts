@@ -7,19 +7,19 @@ import type { Connection, Node, Page, PageRequest } from "../core/contract/syste
 import { type Text, verbatim } from "../core/text";
 import type { Change, MarkedItem } from "../features/changes/change";
 
-/** Limits for each connection. The names that were seen longest ago are dropped first. */
+/** The most names that are kept for each connection. Those that were seen longest ago are dropped first. */
 export const MAX_KNOWN_NAMES = 10_000;
 export const MAX_NAME_LENGTH = 300;
-/** Number of items that are taken from one mark or comparison of a place, which may have millions. */
+/** The number of items that are taken from one mark or comparison of a place, which may have millions. */
 const MAX_BATCH = 4_000;
 
 export interface KnownName extends CodeName {
-  /** milliseconds since 1970 */
+  /** When the name was last seen, in milliseconds since 1970. */
   readonly seenAt: number;
-  /** what its row said at that time */
+  /** The detail that the item's row had at `seenAt`. */
   readonly detail?: readonly Text[];
   readonly expiresAt?: number | null;
-  /** true: it was added since a mark. If it is deleted again, the next comparison does not mention it. */
+  /** True if the item was added since a mark. If it is deleted again, the next comparison does not mention it. */
   readonly isAdded?: boolean;
 }
 
@@ -29,14 +29,14 @@ export interface NameHost {
   codeNames(connection: Connection): CodeNames | undefined;
 }
 
-/** by `toId` */
+/** The known names of one connection, by the result of `toId`. */
 type Names = Map<string, KnownName>;
 
 /** The names that calls have returned, so that an editor can recognize them in code without asking a server. */
 export class KnownNames {
-  /** false: nothing is recorded, since only an editor uses the names */
+  /** True if names are recorded. Only an editor uses them, so it is off by default. */
   isEnabled = false;
-  /** A changed profile has new `Connection` objects, so its names are dropped. */
+  /** The names of each connection. A changed profile has new `Connection` objects, so its names are dropped. */
   private readonly byConnection = new WeakMap<Connection, Names>();
 
   constructor(private readonly host: NameHost) {}
@@ -59,7 +59,7 @@ export class KnownNames {
     return result;
   }
 
-  /** Undefined if nothing is recorded for the connection of an address. */
+  /** Returns the recorder for an address, or undefined if nothing is recorded for its connection. */
   at(address: Address): NameRecorder | undefined {
     const connection = this.isEnabled ? this.host.connection(address) : undefined;
     const codeNames = connection && this.host.codeNames(connection);
@@ -91,13 +91,13 @@ export class NameRecorder {
     for (const node of nodes) this.addNode(node);
   }
 
-  /** @param node undefined: there is nothing at the address */
+  /** Records the result of `find`. If that is undefined, the names at the address are forgotten. */
   addFound(node: Node | undefined): void {
     if (node) this.addNode(node);
     else this.forgetAt([this.address]);
   }
 
-  /** Adds names without facts. Those that are known keep their facts, and the time of these. */
+  /** Adds names without details. A name that is already known keeps its details and its `seenAt`. */
   addAddresses(items: readonly { readonly address: Address }[]): void {
     for (const { address } of items.slice(0, MAX_BATCH)) {
       const name = this.codeNames.read(address);

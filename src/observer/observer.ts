@@ -18,7 +18,7 @@ import { localFileSystem } from "./local-files/system";
 import { Profiles } from "./profiles";
 import { Sessions } from "./sessions";
 
-/** Reads the host's profiles. Connects to nothing until the first call. */
+/** Creates an observer with the host's profiles. It connects to nothing until the first call. */
 export const createObserver = (host: ObserverHost, systems: readonly System[] = allSystems): Observer =>
   new Observer(host, systems);
 
@@ -30,7 +30,7 @@ export class Observer extends Sessions {
   readonly profiles: Profiles;
   readonly consent: Consent;
   readonly knownNames: KnownNames = new KnownNames(this);
-  /** true once `dispose` was called */
+  /** True once `dispose` has been called. */
   isClosed = false;
   private readonly sessionHost: SessionHost;
   private loadedMonitors: Promise<Monitors> | undefined;
@@ -106,7 +106,10 @@ export class Observer extends Sessions {
     return this.systems.find(({ id }) => id === connection.system)?.names;
   }
 
-  /** Undefined if the system declares none, or there is no such connection. */
+  /**
+   * Returns the `System.disclosure` of an address, or undefined if its system declares none or the connection is
+   * unknown.
+   */
   disclosure(address: Address): Disclosure | undefined {
     const connection = this.connection(address);
     return this.systems.find(({ id }) => id === connection?.system)?.disclosure;
@@ -137,8 +140,8 @@ export class Observer extends Sessions {
 
   /**
    * Prepares a connection test in a session of its own, which the caller closes.
-   * @param connection need not be in the settings
-   * @param secrets returns what the user has typed and is not stored yet
+   * @param connection The connection to test, which need not be saved yet.
+   * @param secrets Returns a secret that the user has typed, but that is not stored yet.
    */
   async prepareTest(
     system: System,

@@ -8,17 +8,17 @@ import type { FrontEnd } from "./operations/call";
 import { InvalidOption } from "./operations/input";
 
 export interface StandaloneOptions {
-  /** the value of `clusterObserver.profiles`; trusted like the user's own settings */
+  /** The value of `clusterObserver.profiles`. It is trusted like the user's own settings. */
   readonly profiles: unknown;
-  /** the value of `clusterObserver.decode` */
+  /** The value of `clusterObserver.decode`. */
   readonly decode?: unknown;
-  /** the value of `clusterObserver.findings` */
+  /** The value of `clusterObserver.findings`. */
   readonly findings?: unknown;
-  /** the folder with the schema files that decoding rules name */
+  /** The folder with the schema files that decoding rules name. */
   readonly schemaFolder?: string;
-  /** for `${env:NAME}`; default: that of the process */
+  /** The variables for `${env:NAME}`. The default is the environment of the process. */
   readonly environment?: Environment;
-  /** for each call to a server; default 10,000 */
+  /** The deadline of each call to a server. The default is 10,000. */
   readonly timeoutMs?: number;
   readonly log?: (line: string) => void;
 }
@@ -29,17 +29,17 @@ export interface PlainHostOptions extends StandaloneOptions, Pick<ObserverHost, 
    * the defaults of `profiles`, `decode`, `findings` and `timeoutMs`.
    */
   readonly settings?: Readonly<Record<string, unknown>>;
-  /** true: the files of this machine have addresses; see `local-files/addresses.ts`. Only for the command line. */
+  /** True if the files of this machine have addresses (`local-files/addresses.ts`). Only the command line sets it. */
   readonly hasLocalFiles?: boolean;
   /** Findings to ignore beside those of the settings. */
   readonly ignore?: readonly IgnoreEntry[];
 }
 
-/** the same as for the setting `clusterObserver.timeout` */
+/** The default timeout, which equals that of the setting `clusterObserver.timeout`. */
 const DEFAULT_TIMEOUT_MS = 10_000;
 const MAX_TIMEOUT_MS = 600_000;
 
-/** Addresses as `cluster://` text. */
+/** The front end that reads and writes addresses as `cluster://` text. */
 export const TEXT_ADDRESSES: FrontEnd<string> = { toLink: formatAddress, toParts: (link) => splitUri(String(link)) };
 
 /** The observer with the smallest possible host, for programs outside the editor. The caller disposes it. */
@@ -69,6 +69,6 @@ export function createPlainObserver(options: PlainHostOptions): Observer {
   });
 }
 
-/** Like the editor, it limits the setting to its range. */
+/** Converts `clusterObserver.timeout` to milliseconds, and limits it to its range as the editor does. */
 const readTimeout = (seconds: unknown): number =>
   typeof seconds === "number" ? Math.min(MAX_TIMEOUT_MS, Math.max(1, Math.floor(seconds)) * 1000) : DEFAULT_TIMEOUT_MS;

@@ -12,14 +12,14 @@ import { LOCAL_FILES } from "./local-files/addresses";
 /** The validated profiles and decoding rules of the host's settings. Keeps the pool configured with their connections. */
 export class Profiles {
   private readonly changed = new Listeners();
-  /** Returns a function that removes the listener. */
+  /** Adds a listener for each reload of the settings, and returns a function that removes it. */
   readonly onDidChange = this.changed.add;
   private readonly rulesChanged = new Listeners();
   /** Fires after `onDidChange` if the decoding rules of any profile have changed. */
   readonly onDidChangeRules = this.rulesChanged.add;
   private checked: Checked;
   private sharedRules: SharedRules;
-  /** the decoding rules, by the id of their profile */
+  /** The decoding rules, by the ID of their profile. */
   private readonly rules = new Map<string, DecodeRules>();
 
   constructor(

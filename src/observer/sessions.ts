@@ -54,7 +54,7 @@ export class Sessions {
     return this.pool.state(connection);
   }
 
-  /** Returns a function that removes the listener. */
+  /** Adds a listener for changes of a connection's state, and returns a function that removes it. */
   onDidChangeState(listener: (connection: Connection, closedFrom?: ConnectionState) => void): () => void {
     return this.pool.onDidChange(listener);
   }
@@ -70,7 +70,7 @@ export class Sessions {
     return connection && findPollStop(this.state(connection));
   }
 
-  /** For the editor only: programs need `allowTrace` on every server. */
+  /** Calls `Session.isTraceHarmless`. Only the editor may use it, since programs need `allowTrace` on every server. */
   isTraceHarmless(address: Address, signal: AbortSignal): Promise<boolean> {
     return this.pool.run(address, signal, async (session, inner) => (await session.isTraceHarmless?.(inner)) ?? false);
   }
@@ -85,7 +85,10 @@ export class Sessions {
     this.pool.allowLogin(scope);
   }
 
-  /** Call it after storing a secret. A failed connection is opened again, and its state then shows the outcome. */
+  /**
+   * Allows a login with a newly stored secret. A failed connection is opened again, and its state then shows the
+   * outcome.
+   */
   async useNewSecret(connection: Connection): Promise<void> {
     const address = connectionAddress(connection);
     this.allowLogin(address);
@@ -107,7 +110,7 @@ export class Sessions {
     return this.pool.run(address, signal, (session, inner) => session.children(address, request, inner));
   }
 
-  /** @param levels all of the connection at `address` */
+  /** Asks whether levels may have changed. All of them must belong to the connection at `address`. */
   probe(address: Address, levels: readonly ShownLevel[], signal: AbortSignal): Promise<readonly LevelSignal[]> {
     return this.pool.run(
       address,
@@ -137,7 +140,7 @@ export class Sessions {
     return this.pool.run(address, signal, async (session, inner) => session.status?.(address, inner));
   }
 
-  /** Only opening the session has the deadline of a call. */
+  /** Passes the bytes of a document to `take` as they arrive. Only opening the session has the deadline of a call. */
   async stream(
     address: Address,
     range: Range,
@@ -165,12 +168,15 @@ export class Sessions {
     return this.pool.run(address, signal, async (session) => session.decoder);
   }
 
-  /** Undefined if the system does not name them. */
+  /** Returns the fields of a table's key, or undefined if the system does not name them. */
   keyFields(table: Address, signal: AbortSignal): Promise<readonly KeyField[] | undefined> {
     return this.pool.run(table, signal, async (session, inner) => session.keyFields?.(table, inner));
   }
 
-  /** @param way the id of a `GoTo` */
+  /**
+   * Suggests names for a typed text.
+   * @param way The ID of a `GoTo`.
+   */
   suggest(address: Address, way: string, typed: string, signal: AbortSignal): Promise<readonly Suggestion[]> {
     return this.pool.run(address, signal, async (session, inner) => session.suggest?.(way, typed, inner) ?? []);
   }
@@ -251,7 +257,7 @@ export class Sessions {
     return this.pool.run(at, signal, (session, inner) => required(session.console, NO_CONSOLE).run(at, line, inner));
   }
 
-  /** For `planEdit`, which guards the plan. */
+  /** Returns the source that plans a console's writes. The caller must wrap each plan in `guardPlan`. */
   consoleSource(at: Address, signal: AbortSignal): Promise<Pick<ConsoleSource, "plan">> {
     return this.pool.run(at, signal, async (session) => required(session.console, NO_CONSOLE));
   }
@@ -286,7 +292,10 @@ export class Sessions {
     return this.pool.run(address, signal, ({ edits }, inner) => required(edits && call(edits, inner), unsupported));
   }
 
-  /** A check has no deadline as a whole, since a schema may have many imports. Each of its requests has one. */
+  /**
+   * Returns the source for checks against the schema registry. A check has no deadline as a whole, since a schema may
+   * have many imports. Each of its requests has one.
+   */
   loadSchemas(address: Address, signal: AbortSignal): Promise<SchemaSource> {
     const unsupported = text("This connection has no schema registry.");
     return this.pool.run(address, signal, (session) => required(session.loadSchemas?.(), unsupported));

@@ -15,22 +15,21 @@ import { explainFailure, type FieldFix, runStep, type Step, type TestRun } from 
 export interface TestedConnection {
   readonly system: System;
   readonly connection: Connection;
-  /** secrets that were asked for but never entered: the first fields to correct */
+  /** The secret fields that were needed but never entered. A failed login suggests these first. */
   readonly missing?: ReadonlySet<string>;
-  /** milliseconds that each step may take */
+  /** The milliseconds that each step may take. */
   readonly timeout: number;
   /** The dialer and the credentials that the session uses. */
   access(): Promise<ConnectionAccess>;
-  /** Opens the connection where it is not open yet, and runs one call on it. */
+  /** Opens the connection if necessary, and runs one call on it. */
   run<T>(signal: AbortSignal, call: (session: Session, signal: AbortSignal) => Promise<T>): Promise<T>;
 }
 
 /**
  * Tests a connection step by step: its route, certificate files and secret commands, each server that the profile names
  * (DNS, TCP, TLS), the login and the protocol, the user's rights, and each further server that the system refers to.
- * Stops at the cause.
- *
- * @param begun is called before each step
+ * Stops at the cause. *.
+ * @param begun Called before each step.
  */
 export async function* runConnectionTest(
   subject: TestedConnection,
@@ -76,7 +75,7 @@ async function testLogin(subject: TestedConnection, servers: readonly Server[], 
   return (await speaksTls(first, testRun)) ? withTls(step, first, subject.connection) : step;
 }
 
-/** How a login may fail at a port that expects TLS. */
+/** The codes with which a plain-text login may fail at a port that expects TLS. */
 const HUNG_UP: readonly FailureCode[] = [
   "closed",
   "timeout",
@@ -103,7 +102,8 @@ function loginFixes({ system, connection, missing }: TestedConnection, code: Fai
 }
 
 /**
- * The URL may lead to another kind of server, which does not answer, closes the connection or speaks another protocol.
+ * Suggests the host's field if the failure may come from another kind of server, which stays silent, closes the
+ * connection or speaks another protocol.
  */
 function hostFixes([server]: readonly Server[], code: FailureCode): readonly FieldFix[] {
   const field = server?.fields.host;
@@ -153,8 +153,8 @@ async function* rights(subject: TestedConnection, testRun: TestRun): AsyncGenera
   );
 }
 
-/** Number of servers that are tested in parallel, since each silent one takes a whole timeout. */
-const AT_ONCE = 8;
+/** The number of servers that are tested in parallel, since each silent one takes a whole timeout. */
+const MAX_PARALLEL_SERVERS = 8;
 
 const NO_NODES: Fact = { label: text("Nodes"), value: text("no others to test") };
 
@@ -180,8 +180,8 @@ async function* testFurtherServers(
   });
   yield asked;
   const usable = yield* prerequisites.ofServers(unknown);
-  for (let at = 0; at < usable.length; at += AT_ONCE) {
-    const examined = usable.slice(at, at + AT_ONCE).map((server) => all(testServer(server, testRun)));
+  for (let at = 0; at < usable.length; at += MAX_PARALLEL_SERVERS) {
+    const examined = usable.slice(at, at + MAX_PARALLEL_SERVERS).map((server) => all(testServer(server, testRun)));
     for (const steps of await Promise.all(examined)) yield* steps;
   }
 }
@@ -197,11 +197,10 @@ export interface PreparedTest extends TestedConnection {
 }
 
 /**
- * Opens a session of its own for a test, so that no other is disturbed; the caller closes it. Throws a failure
- * "forbidden" where the connection comes from somebody else's settings and nobody has allowed it.
- *
- * @param connection may be in the settings or not
- * @param secrets what was typed and is not stored yet
+ * Prepares a separate session for a test, so that no other is disturbed. The caller closes it. Throws "forbidden" if
+ * the connection comes from untrusted settings and the user has not allowed it.
+ * @param connection The connection to test, which need not be saved yet.
+ * @param secrets Returns a secret that the user has typed, but that is not stored yet.
  */
 export function prepareTest(
   system: System,

@@ -7,34 +7,34 @@ import type { AddressMapping, Text } from "../../core/text";
 import type { ConnectionAccess } from "../access";
 
 export interface Step {
-  /** the same when the test is run again */
+  /** The step's ID, which stays the same when the test runs again. */
   readonly id: string;
   readonly title: Text;
-  /** "skipped": there was no need for it, or a step before it failed */
+  /** A step is "skipped" if it was not needed, or if an earlier step failed. */
   readonly state: "ok" | "warning" | "failed" | "skipped";
-  /** milliseconds that it took */
+  /** The duration of the step in milliseconds. */
   readonly ms: number;
   readonly facts: readonly Fact[];
-  /** what is wrong, why, and what to do, unless all is well */
+  /** What is wrong, why, and what to do. It is absent if the step found no problem. */
   readonly problem?: Pick<FailureParts, "what" | "why" | "fix">;
-  /** the likeliest first */
+  /** The fields that may fix the problem, the likeliest first. */
   readonly fixes?: readonly FieldFix[];
 }
 
 /** A field of the profile that may fix the problem of a step. */
 export interface FieldFix {
   readonly field: string;
-  /** the value to use, if known: an entry for a map, `true` for a switch */
+  /** The value to use, if known: an entry for a map, `true` for a switch. */
   readonly suggestion?: string | boolean;
 }
 
 export type Outcome = Pick<Step, "facts"> & Partial<Pick<Step, "state" | "problem" | "fixes">>;
 
 export interface TestRun extends ConnectionAccess {
-  /** milliseconds that a step may take */
+  /** The milliseconds that a step may take. */
   readonly ms: number;
   readonly signal: AbortSignal;
-  /** called before each step */
+  /** The callback that announces each step before it runs. */
   readonly begun: (step: Pick<Step, "id" | "title">) => void;
 }
 
@@ -68,7 +68,7 @@ export async function runStep(
 
 export type Problem = Pick<Step, "problem" | "fixes">;
 
-/** A failure in its own words, with the field that it names. */
+/** Turns an error into the problem of a step, and suggests the field or address mapping that it names. */
 export function explainFailure(error: unknown): Required<Problem> {
   const { what, why, fix, field, mapping } = asFailure(error);
   return { problem: { what, why, fix }, fixes: mapping ? [toMappingFix(mapping)] : buildFieldFixes(field) };
@@ -79,6 +79,9 @@ export const toMappingFix = (mapping: AddressMapping): FieldFix => ({
   suggestion: formatSuggestion(mapping),
 });
 
-/** Never suggests to switch TLS off: whoever answers in plain text may be an attacker who wants the login. */
+/**
+ * Lists fields to correct, without values. A fix must never suggest turning TLS off, since whoever responds in plain
+ * text may be an attacker who wants the login.
+ */
 export const buildFieldFixes = (...names: readonly (string | undefined)[]): readonly FieldFix[] =>
   [...new Set(names)].flatMap((field) => (field ? [{ field }] : []));

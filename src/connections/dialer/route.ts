@@ -4,9 +4,9 @@ import type { Text } from "../../core/text";
 
 /** An SSH tunnel or a proxy. Host names are resolved at its far end. */
 export interface Route {
-  /** for the middle of a sentence: "the SSH host bastion" */
+  /** The route's name for the middle of a sentence, such as "the SSH host bastion". */
   readonly name: Text;
-  /** absent for the editor's proxy */
+  /** The field that configures the route. It is absent for the editor's proxy. */
   readonly field?: "ssh" | "proxy";
   /**
    * Brings the route up at the user's request, even after a rejected login. Rejects with a `Failure`. It has its own
@@ -22,11 +22,13 @@ export interface Route {
 /** What routes and TLS need from the editor. */
 export interface RouteHost {
   timeout(): number;
-  /** Resolves to undefined if the user declines. The signal withdraws the question. */
+  /**
+   * Passes a prompt of ssh to the user. Resolves to undefined if the user declines. The signal withdraws the question.
+   */
   readonly askSsh?: (question: SshQuestion, signal: AbortSignal) => Promise<string | undefined>;
   /** The proxy that the editor would use for a URL. */
   readonly editorProxy?: (url: string) => Promise<EditorProxy | undefined>;
-  /** false: the operating system's authorities are neither read nor trusted */
+  /** Whether to read and trust the operating system's certificate authorities. */
   readonly usesSystemCertificates?: () => boolean;
 }
 
@@ -34,13 +36,13 @@ export interface SshQuestion {
   readonly destination: string;
   /** A confirmation is answered with "yes". A notice, such as to touch a security key, takes no answer. */
   readonly kind: "secret" | "confirmation" | "notice";
-  /** from ssh or from the server, so not to be trusted */
+  /** The text of the prompt. It comes from ssh or from the server, so it must not be trusted. */
   readonly prompt: string;
 }
 
 export interface EditorProxy {
   readonly url: string;
-  /** the value of the Proxy-Authorization header, if the URL has no login */
+  /** The value of the Proxy-Authorization header, if the URL has no login. */
   readonly authorization?: string;
   /** Answers a Proxy-Authenticate header with the editor's own login. `state` is shared by the attempts for one socket. */
   readonly authenticate?: (challenges: readonly string[], state: object) => Promise<string | undefined>;

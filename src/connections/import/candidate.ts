@@ -15,13 +15,17 @@ import { isReference, listStrings, variablesIn } from "./references";
 export interface Candidate extends Omit<FoundConnection, "system"> {
   readonly system: System;
   readonly sources: readonly Origin[];
-  /** whether it is the best description of a server that the project runs for development */
+  /** True if this is the best description of a server that the project runs for development. */
   readonly isMain?: boolean;
-  /** with defaults and the values of variables: for comparing, never for showing */
+  /**
+   * The values with defaults and variables filled in. They may contain secrets, so compare them but never show them.
+   */
   readonly resolved: Values;
 }
 
-/** What a config provider, a template engine, Maven, Jasypt or Spring Cloud Config would replace. */
+/**
+ * Matches a placeholder that a config provider, a template engine, Maven, Jasypt or Spring Cloud Config would replace.
+ */
 const UNRESOLVED = /\$\{(?!env:\w+\})[^{}]*\}|\{\{[^{}]*\}\}|^@[\w.-]+@$|^ENC\(|^\{cipher\}|^<[\w -]+>$/;
 /** Names of options that can decide whether a connection succeeds, unlike serializers, pool sizes and timeouts. */
 const CONNECTION_OPTION =
@@ -58,13 +62,14 @@ export function buildCandidate(found: FoundConnection, system: System, source: O
 const isImportable = ({ name, userOnly }: Field): boolean =>
   !userOnly && !ROUTE_FIELDS.some((route) => route.name === name);
 
-/** The settings can name a variable that holds a secret, but not one that holds a part of it. */
+/** Whether a variable supplies only a part of a secret. The settings can only name a variable that holds all of it. */
 const isPartialSecret = ({ type }: Field, value: Value): boolean =>
   type === "secret" && variablesIn(value).length > 0 && !isReference(String(value));
 
 /**
- * @param missing what was dropped, which explains a failed check better than the check does
- * @param notes of the parser, which drops placeholders and names their field
+ * Checks the values like a connection of the settings, and fills in defaults and variables. Throws if they are invalid.
+ * @param missing The notes about dropped values, which explain a failure better than the check does.
+ * @param notes The notes of the parser, which drops placeholders and names their field.
  */
 function resolve(
   system: System,
@@ -86,7 +91,7 @@ function resolve(
   );
 }
 
-/** Spellings of the same address compare as equal. */
+/** Returns a key for comparing values, in which different spellings of one address are equal. */
 export function identity(values: Values): string {
   const normalize = (part: string) => part.replace(/\b127\.0\.0\.1\b/, "localhost").replace(/\/0?$/, "");
   const listParts = (value: Value) =>

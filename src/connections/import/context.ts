@@ -13,50 +13,63 @@ export interface Parsers {
 
 export interface Source {
   readonly file: string;
-  /** a Spring profile, Compose service, variable or nameservice */
+  /** The part of the file: a Spring profile, Compose service, variable or nameservice. */
   readonly section?: string;
-  /** the section, if it is a profile of Spring or Quarkus */
+  /** The name of the section, if it is a profile of Spring or Quarkus. */
   readonly profile?: string;
   /**
-   * What the project's own settings say about it; absent if only its name gives a hint. A profile or file that is not
-   * chosen is `inactive`, and a variable that another file replaces is `overridden`. Both are listed, but not preselected.
+   * Whether the project's own settings use this source; absent if only its name gives a hint. A profile or file that is
+   * not chosen is "inactive", and a variable that another file replaces is "overridden". Both are listed, but not
+   * preselected.
    */
   readonly use?: "active" | "inactive" | "overridden";
-  /** Present if the section defines the server, and absent if it configures a client. */
+  /** The container, if the section defines the server. It is absent if the section configures a client. */
   readonly container?: Container;
 }
 
 /** A Compose service as the other containers of its stack see it. */
 export interface Container {
-  /** the file that starts the stack: its Compose file, one that includes it, or devcontainer.json */
+  /** The file that starts the stack: its Compose file, one that includes it, or devcontainer.json. */
   readonly stack: string;
   readonly names: readonly string[];
-  /** the ports in the container at which it serves clients */
+  /** The ports in the container at which it serves clients. */
   readonly ports: readonly string[];
-  /** the files that the stack's services name in `env_file` */
+  /** The files that the stack's services name in `env_file`. */
   readonly envFiles: readonly string[];
-  /** whether it starts only with a Compose profile, or is a further node of a cluster */
+  /** True if the service starts only with a Compose profile, or is a further node of a cluster. */
   readonly isOptional: boolean;
-  /** the names of the stack's services, if the editor runs in one of them */
+  /** The names of the stack's services, if the editor runs in one of them. */
   readonly neighbors?: readonly string[];
 }
 
 /** What the importer of a format works with. */
 export interface ImportContext extends Parsers {
   readonly root?: string;
-  /** whether the user chose the file */
+  /** True if the user chose the file. */
   readonly isChosen?: boolean;
-  /** Only to see whether a variable is set: its value is never copied into a connection. */
+  /** The environment, only for checking whether a variable is set. No value is ever copied into a connection. */
   readonly env: Environment;
-  /** Undefined if the file does not exist, or if it cannot be read or parsed, which is reported. */
+  /**
+   * Reads and parses a file. Returns undefined if it does not exist, or after reporting that it cannot be read or
+   * parsed.
+   */
   load<T>(file: string, parse: (content: string) => T): Promise<T | undefined>;
-  /** Like `load`, for a file that may belong to another tool. A failure is reported only if the user chose the file. */
+  /**
+   * Works like `load`, for a file that may belong to another tool. A failure is reported only if the user chose the
+   * file.
+   */
   peek<T>(file: string, parse: (content: string) => T): Promise<T | undefined>;
-  /** Imports one section. A failure does not affect the others. It is reported, but for a guess only as in `peek`. */
+  /**
+   * Imports one section, whose failure is reported and does not affect the others. With `isGuess`, it is reported only
+   * if the user chose the file.
+   */
   section(source: Source, read: () => Found | Promise<Found>, options?: { readonly isGuess?: boolean }): Promise<void>;
 }
 
 type Found = readonly FoundConnection[];
 
-/** The reason must not quote the file's content, which may be a secret. */
+/**
+ * Creates the failure that skips a file or section. The reason must not quote the file's content, which may be a
+ * secret.
+ */
 export const skipped = (what: Text): Failure => new Failure({ code: "invalid", what });

@@ -37,17 +37,17 @@ export function isLocal(candidate: Candidate): boolean {
   );
 }
 
-/** Equal for the candidates of one server. */
+/** Returns a key that is equal for all candidates of one server. */
 export const identifyServer = ({ system, resolved }: Candidate): string =>
   `${system.id} ${formatServer(system.servers?.(resolved)[0] ?? {})}`;
 
-/** Equal for all spellings of this machine. */
+/** Formats a host and port for comparison, with `127.0.0.1` and `::1` as `localhost`. */
 export const formatServer = ({ host = "", port }: Partial<Server>): string =>
   `${host.toLowerCase().replace(/^(127\.0\.0\.1|\[?::1\]?)$/, "localhost")} ${port}`;
 
 export const formatTarget = (candidate: Candidate): string => mainAddresses(candidate).join(", ");
 
-/** What the connection would take from this machine, and could send to the servers that the file names. */
+/** Lists what the connection would take from this machine, and could send to the servers that the file names. */
 export function localUses({ system, values, resolved }: Candidate): readonly Text[] {
   const variables = new Set(Object.values(values).flatMap(variablesIn));
   const files = system.fields.flatMap(({ name, type }) => (type === "file" ? listStrings(values[name] ?? []) : []));

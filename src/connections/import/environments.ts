@@ -6,27 +6,34 @@ import { isProductionName } from "./origin";
 import { sharesServer } from "./shares-server";
 
 export interface ProjectEnvironment {
-  /** Identifies it in the sidebar's offer. It changes with the servers, so a check mark never passes to other ones. */
+  /**
+   * The environment's key in the sidebar's offer. It changes with the servers, so a check mark never passes to other
+   * ones.
+   */
   readonly key: string;
   readonly name: string;
   readonly candidates: readonly Candidate[];
 }
 
-/** The environments that a server belongs to. One that development runs belongs to none, but see `isSharedWith`. */
+/** Lists the environments that a server belongs to. A development server belongs to none, but see `isSharedWith`. */
 function listNames({ sources, isMain }: Candidate): readonly string[] {
   if (isMain || sources.some(({ container }) => container)) return [];
   return [...new Set(sources.flatMap(({ environment, use }) => (use === "overridden" ? [] : (environment ?? []))))];
 }
 
-/** Whether an environment's files name a server of development too. That must not mark the server as production. */
+/**
+ * Whether an environment's files also name this development server. It is never shared with production, which would
+ * mark it as such.
+ */
 const isSharedWith = ({ sources, isMain }: Candidate, name: string): boolean =>
   Boolean(isMain) &&
   !isProductionName(name) &&
   sources.some(({ environment, container, use }) => environment === name && !container && use !== "overridden");
 
 /**
- * The environments that have a server of their own which no profile has yet.
- * @param production Its servers are left out, since another profile would get around its protection.
+ * Lists the environments with a server of their own that no profile has yet.
+ * @param production The connections of production profiles. Their servers are left out, since another profile would
+ *   bypass their protection.
  */
 export function listEnvironments(
   all: readonly Candidate[],
@@ -43,8 +50,9 @@ export function listEnvironments(
 }
 
 /**
- * Splits the user's selection into profiles; development has no name. A server of several environments goes to one
- * that the rest of the selection is from, and one that is shared with development goes to both.
+ * Groups the user's selection by environment, with the key undefined for development. A server of several environments
+ * goes to one that the rest of the selection is from. A server that an environment shares with development goes to
+ * both.
  */
 export function groupByEnvironment(
   picked: readonly Candidate[],

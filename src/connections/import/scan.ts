@@ -27,21 +27,21 @@ import { isManifest } from "./yaml-documents";
 export interface ScanHost extends Parsers {
   readonly systems: readonly System[];
   readonly env: Environment;
-  /** whether the extension runs in the container that the project's devcontainer.json describes */
+  /** True if the extension runs in the container that the project's devcontainer.json describes. */
   readonly isInDevContainer?: boolean;
 }
 
 export interface FileSet {
   readonly files: readonly string[];
-  /** nothing outside this folder is read; absent for the user's own files */
+  /** The folder outside which nothing is read. It is absent for the user's own files. */
   readonly root?: string;
-  /** whether the user chose these files, and so wants to know why one gives nothing */
+  /** True if the user chose these files, and so wants to know why one yields nothing. */
   readonly isChosen?: boolean;
 }
 
 export interface Skipped extends Source {
   readonly why: Text;
-  /** Present if publishing a port would make a connection of it. */
+  /** The Compose service, if publishing its port would be enough to connect to it. */
   readonly unpublished?: Unpublished;
 }
 
@@ -50,7 +50,7 @@ export interface ScanResult {
   readonly skipped: readonly Skipped[];
 }
 
-/** for one file, or the files of one application */
+/** The most sections that are read from one file, or from the files of one application. */
 const MAX_SECTIONS = 2_000;
 
 type Importer = (files: readonly string[], context: ImportContext) => Promise<void>;
@@ -70,7 +70,7 @@ function chooseImporter(file: string): Importer {
   return file.toLowerCase().endsWith(".xml") ? importHadoop : importFile;
 }
 
-/** A file that stands alone. Where its name does not tell the format, its content does. */
+/** Imports a file that stands alone. If its name does not tell the format, its content does. */
 async function importFile([file = ""]: readonly string[], context: ImportContext): Promise<void> {
   const name = basename(file).toLowerCase();
   const isYaml = /\.ya?ml$/.test(name);
@@ -131,7 +131,10 @@ class Scan {
     };
   }
 
-  /** @param source what a failure is reported for; undefined to report none */
+  /**
+   * Runs one piece of work, and returns undefined if it fails.
+   * @param source The source that a failure is reported for. Without one, it is not reported.
+   */
   private async attempt<T>(source: Source | undefined, work: () => Promise<T>): Promise<T | undefined> {
     if (this.slice.isOver) await this.slice.next(this.signal);
     try {

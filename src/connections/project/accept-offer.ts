@@ -22,7 +22,7 @@ export interface AcceptedOffer extends Pick<StoredProject, "profile" | "accepted
 
 /**
  * Stores the secrets of the offered servers, and returns the profile to save.
- * @param name is used if the project has no profile yet
+ * @param name The name for a new profile, if the project has none yet.
  */
 export async function acceptOffer(
   servers: readonly OfferedServer[],
@@ -95,7 +95,10 @@ function listOutdatedLogins({
   );
 }
 
-/** The secrets of the old addresses are deleted first, since another service may have taken such a port. */
+/**
+ * Stores the secrets that the files now have. The secrets of the old addresses are deleted first, since another service
+ * may have taken such a port.
+ */
 async function replaceSecrets(changes: readonly Change[], secrets: SecretStore): Promise<void> {
   for (const change of changes) {
     const { candidate, replaces } = change;

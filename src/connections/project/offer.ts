@@ -20,7 +20,7 @@ export interface OfferedServer {
   /** Identifies a dismissed offer, which returns if the files name another address. */
   readonly key: string;
   readonly candidate: Candidate;
-  /** What the files said before. */
+  /** The server as the files described it when the user last accepted it. */
   readonly accepted?: AcceptedServer;
   /** The connection to update; absent if one is added. */
   readonly replaces?: Connection;
@@ -37,8 +37,9 @@ export interface SecretStore {
 }
 
 /**
- * @param connections those of all profiles
- * @param production those of them whose profile is marked as production
+ * Decides which of the found servers to offer as new or changed, and which services lack a published port.
+ * @param connections The connections of all profiles.
+ * @param production The connections of production profiles, whose servers are never offered.
  */
 export async function planOffer(
   { candidates, skipped }: ScanResult,
@@ -94,7 +95,7 @@ export const toAcceptedServer = ({ system, resolved, sources, values, secrets }:
 export const listRemovedSecrets = ({ candidate, accepted }: Omit<OfferedServer, "key">): readonly string[] =>
   accepted?.secretFields.filter((field) => !(field in candidate.secrets)) ?? [];
 
-/** The change after which servers are offered again that the user has dismissed, or removed from the profile. */
+/** Returns the update of the stored project that makes dismissed and removed servers appear in the offer again. */
 export const forgetRefusals = (
   { accepted }: StoredProject,
   connections: readonly Connection[],
@@ -106,7 +107,10 @@ export const forgetRefusals = (
   ),
 });
 
-/** A connection follows the files under any name, until the user removes it or points it at another server. */
+/**
+ * Finds the connection of an accepted server. It follows the files under any name, until the user removes it or points
+ * it at another server.
+ */
 const findConnection = (
   connections: readonly Connection[],
   system: System,
@@ -125,7 +129,7 @@ const sharesSetting: Likeness = (before, now) =>
     return now.sources.some((one) => isSameSetting(one, { file: source.slice(0, at), section: source.slice(at + 1) }));
   });
 
-/** The best match comes first. */
+/** The ways in which a server can match an accepted one, the best first. */
 const MATCHES: readonly (readonly Likeness[])[] = [
   [sharesSource, sharesEndpoint],
   [sharesSource],
@@ -135,8 +139,9 @@ const MATCHES: readonly (readonly Likeness[])[] = [
 ];
 
 /**
- * A service keeps its partner if its port changes, also in a file that overrides its own, or else if it or its file is
- * renamed. Of several files that it overrides, it continues the one that was accepted last.
+ * Pairs each candidate with the accepted server that it continues. A service keeps its partner if its port changes,
+ * also in a file that overrides its own, or else if it or its file is renamed. Of several files that it overrides, it
+ * continues the one that was accepted last.
  */
 function pairServers(
   candidates: readonly Candidate[],
@@ -159,7 +164,10 @@ function pairServers(
   return partners;
 }
 
-/** An overridden file may name the same port for another variable, which must not make that variable's server a partner. */
+/**
+ * Removes the sources that another candidate overrides. An overridden file may name the same port for another variable,
+ * which must not make that variable's server a partner.
+ */
 function dropOverriddenSources(candidate: Candidate, all: readonly Candidate[]): Candidate {
   const others = all.flatMap((one) => (one !== candidate && one.system === candidate.system ? one.sources : []));
   const sources = candidate.sources.filter((source) => !others.some((other) => overrides(other, source)));

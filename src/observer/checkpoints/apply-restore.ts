@@ -19,9 +19,11 @@ import type { CheckpointCall } from "./save-checkpoint";
 
 export interface RestoreOutcome extends EditOutcome {
   /**
-   * restored: the places equal the checkpoint, apart from what the plan said · overtaken: no write has failed, but
-   * others have written again, or the result could not be read · failed: anything else. Only after "failed" does
-   * the next restore count as another attempt at this one.
+   * How the restore has ended:
+   * - "restored": The places equal the checkpoint, apart from the exceptions in the plan.
+   * - "overtaken": No write has failed, but others have written again, or the result could not be read.
+   * - "failed": A write has failed or was canceled. Only then does the next restore count as another attempt at this
+   *   one.
    */
   readonly state: "restored" | "overtaken" | "failed";
   /** The undo copy from before the first attempt at this restore; absent if no attempt has changed anything. */
@@ -36,7 +38,7 @@ interface Step {
   readonly plan: RestorePlan;
 }
 
-/** Rejects only if nothing was written. */
+/** Applies a confirmed restore. Rejects only if nothing was written. */
 export async function applyRestore(call: CheckpointCall, planned: PlannedRestore): Promise<RestoreOutcome> {
   const { observer, store } = call;
   const { checkpoint, skipsNewRecords } = planned;
@@ -105,7 +107,7 @@ const saveUndoCopy = (call: CheckpointCall, { checkpoint, parts }: PlannedRestor
     return { parts: saved, omitted: [] };
   });
 
-/** Rejects if a plan now has a loss that the user has not confirmed. */
+/** Plans each part again from the undo copy. Rejects if a plan now has a loss that the user has not confirmed. */
 async function planFromCopy(
   call: CheckpointCall,
   { parts, skipsNewRecords }: PlannedRestore,
@@ -128,13 +130,16 @@ async function planFromCopy(
   return steps;
 }
 
-/** Its sentence and names, but not its numbers, which change while programs write. */
+/** Identifies a warning by its sentence and names, but not its numbers, which change while programs write. */
 const identifyWarning = ({ text: sentence }: RestoreWarning): string =>
   JSON.stringify(
     "message" in sentence ? [sentence.message, sentence.args.filter((one) => typeof one === "string")] : "",
   );
 
-/** @param steps is emptied, so that the decisions of a large plan are not in memory during the check */
+/**
+ * Applies the plan of each step, and joins the outcomes.
+ * @param steps The steps to apply. The array is emptied, so that a large plan is not in memory during the check.
+ */
 async function writeAll({ observer, progress, signal }: CheckpointCall, steps: Step[]): Promise<EditOutcome> {
   const outcomes: EditOutcome[] = [];
   const total = steps.length;
@@ -165,7 +170,7 @@ async function writeAll({ observer, progress, signal }: CheckpointCall, steps: S
 /** The actions that change more than a time to live. */
 const CHANGES = ["delete", "trash", "replace", "move", "add"] as const;
 
-/** Says what differs although the plan did not say that it would. */
+/** Compares a part again after the writes, and describes the differences that the plan had not announced. */
 async function checkPart(
   call: CheckpointCall,
   confirmed: ComparedPart,

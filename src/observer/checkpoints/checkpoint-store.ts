@@ -17,14 +17,17 @@ import {
   manifestSchema,
 } from "./checkpoint";
 
-/** Number of restores whose undo copies a workspace keeps. All attempts at one restore count as one. */
+/** The number of restores whose undo copies a workspace keeps. All attempts at one restore count as one. */
 const MAX_RESTORES = 5;
 const MANIFEST = "checkpoint.json";
-/** An empty file in an undo copy, until its restore is finished. It is written first, so that it outlasts a crash. */
+/**
+ * The empty file that marks an undo copy until its restore is finished. It is written first, so that it outlasts a
+ * crash.
+ */
 const UNFINISHED = "unfinished";
 /**
- * A file in what is being restored, until that restore is finished. It has the last attempt's choices for each part.
- * An undo copy cannot keep them for the next attempt, since an attempt that writes nothing has none.
+ * The file with the last attempt's choices for each part. It stays in the restored checkpoint until the restore is
+ * finished. An undo copy cannot keep the choices, since an attempt that writes nothing has no copy.
  */
 const CHOICES = "choices.json";
 const FOLDER_NAME = /^[\da-f-]{36}$/;
@@ -41,7 +44,10 @@ export class CheckpointStore {
     readonly workspace: CheckpointManifest["workspace"],
   ) {}
 
-  /** This workspace's come first, the newest on top. `unreadable` are damaged, or of a newer version. */
+  /**
+   * Lists the checkpoints, with this workspace's first and the newest on top. The folders in `unreadable` are damaged,
+   * or of a newer version.
+   */
   async list(): Promise<{ readonly checkpoints: readonly Checkpoint[]; readonly unreadable: readonly string[] }> {
     const checkpoints: Checkpoint[] = [];
     const unreadable: string[] = [];
@@ -66,7 +72,10 @@ export class CheckpointStore {
     return workspace.id === this.workspace.id;
   }
 
-  /** @param write puts the exports into a folder; if it rejects, nothing is kept */
+  /**
+   * Adds a checkpoint or an undo copy.
+   * @param write Puts the exports into a folder. If it rejects, nothing is kept.
+   */
   add(
     kind: Pick<CheckpointManifest, "isUndo" | "restored" | "firstCopy">,
     write: (folder: string) => Promise<CheckpointContent>,
@@ -93,7 +102,7 @@ export class CheckpointStore {
     });
   }
 
-  /** Lends a private folder that is not listed. */
+  /** Runs `use` with a private temporary folder, which `list` ignores. */
   async withDraft<T>(use: (folder: string) => Promise<T>): Promise<T> {
     await mkdir(this.root, { recursive: true, mode: 0o700 }).catch(this.fail);
     return withTemporaryFolder(use, this.root);
@@ -140,7 +149,7 @@ export class CheckpointStore {
     );
   }
 
-  /** Ends the attempts at a restore, so that the next one counts by itself. */
+  /** Marks a restore as finished, so that the next one does not count as another attempt at it. */
   async finish(restored: Checkpoint, firstCopy: Checkpoint | undefined): Promise<void> {
     await rm(join(restored.folder, CHOICES), { force: true }).catch(this.fail);
     if (firstCopy) await rm(join(firstCopy.folder, UNFINISHED), { force: true }).catch(this.fail);
@@ -153,7 +162,7 @@ export class CheckpointStore {
       if (id !== getRestoreId(kept)) for (const { folder } of copies) await this.delete(folder);
   }
 
-  /** Those of this workspace, the newest first. */
+  /** Lists the undo copies of this workspace, the newest first. */
   async listUndoCopies(): Promise<readonly Checkpoint[]> {
     return (await this.list()).checkpoints.filter((one) => one.isUndo && this.isOwn(one));
   }
@@ -164,7 +173,7 @@ export class CheckpointStore {
   };
 }
 
-/** The same for the undo copies of all attempts at one restore. */
+/** Returns an ID that is the same for the undo copies of all attempts at one restore. */
 const getRestoreId = ({ id, firstCopy = id }: Checkpoint): string => firstCopy;
 
 const toStoredPart = (part: RestoreChoices & { readonly places?: readonly Address[] }) => ({
@@ -173,7 +182,7 @@ const toStoredPart = (part: RestoreChoices & { readonly places?: readonly Addres
   excluded: part.excluded?.map(formatAddress),
 });
 
-/** Undefined if the file is missing, damaged, or of a newer version. */
+/** Reads and validates a JSON file. Returns undefined if the file is missing, damaged, or of a newer version. */
 async function readStored<S extends v.GenericSchema>(schema: S, file: string): Promise<v.InferOutput<S> | undefined> {
   const json = await readFile(file, "utf8").catch(() => "");
   const { success, output } = v.safeParse(schema, tryParse(json.trim()));

@@ -24,28 +24,28 @@ const groupSchema = v.object({
   isLeftOut: v.boolean(),
 });
 
-/** Stored data: see `RestoreChoices`. */
+/** The stored form of `RestoreChoices`. */
 export const choicesSchema = v.object({
   excluded: v.optional(v.pipe(v.array(placeSchema), v.readonly())),
   chosen: v.optional(v.pipe(v.array(groupSchema), v.readonly())),
 });
 
-/** Stored data: a change must still read what released versions have written. */
+/** The stored manifest of a checkpoint. After any change, it must still read what released versions have written. */
 export const manifestSchema = v.object({
   version: v.literal(1),
   savedAt: v.number(),
-  /** true: the state that a restore replaced */
+  /** True for an undo copy, which has the state that a restore replaced. */
   isUndo: v.boolean(),
-  /** Of an undo copy since 0.5.0: the ID of what was restored. */
+  /** The ID of the checkpoint that was restored. Only undo copies since 0.5.0 have it. */
   restored: v.optional(v.string()),
-  /** Of the undo copy of a later attempt at one restore: the ID of the first attempt's copy. */
+  /** The ID of the first attempt's undo copy, if this is the copy of a later attempt at the same restore. */
   firstCopy: v.optional(v.string()),
   workspace: v.object({ id: v.string(), name: v.string() }),
   /** One export for each connection. */
   parts: v.array(
     v.object({
       places: placesSchema,
-      /** See `digestRoute`. 0.4.0 wrote only `server`. */
+      /** This and `mapping` are the digests of `digestRoute`. Version 0.4.0 wrote no `mapping`. */
       server: v.string(),
       mapping: v.optional(v.string()),
       /** See `RestoreSource.identify`. */
@@ -66,7 +66,7 @@ export type CheckpointContent = Pick<CheckpointManifest, "parts" | "omitted">;
 export type CheckpointPart = CheckpointContent["parts"][number];
 
 export interface Checkpoint extends CheckpointManifest {
-  /** The name of its folder. */
+  /** The name of the checkpoint's folder. */
   readonly id: string;
   readonly folder: string;
 }
@@ -84,8 +84,9 @@ export const isCovered = (place: Address, places: readonly Address[]): boolean =
 const MAPPING_FIELDS = ["hostMap", "natMap", "master"];
 
 /**
- * Digests that differ once the connection of a place leads to another server. Another database in the URL or another user
- * counts too: a restore would delete as new what only they can see. They are digests, since a URL may have a password.
+ * Returns digests that differ once the connection of a place leads to another server. Another database in the URL or
+ * another user counts too: a restore would delete as new what only they can see. They are digests, since a URL may have
+ * a password.
  */
 export function digestRoute(observer: Observer, place: Address): Required<Pick<CheckpointPart, "server" | "mapping">> {
   const { system = "", values = {} } = observer.connection(place) ?? {};

@@ -23,20 +23,23 @@ export interface PlannedRestore {
 /** A server that is not known to be the one that a checkpoint was saved from. */
 export interface DoubtedServer {
   readonly places: readonly Address[];
-  /** What it calls itself now; undefined if it does not tell. */
+  /** The identity that the server reports now, or undefined if it reports no usable one. */
   readonly identity: string | undefined;
   readonly why: Text;
 }
 
 export interface RestoreOptions {
-  /** These places start left out. */
+  /** The places that the plan leaves out at first. */
   readonly excluded?: readonly Address[];
   readonly skipsNewRecords?: boolean;
-  /** Asks whether to restore into such a server nevertheless. Absent: no. */
+  /** Asks whether to restore into a doubted server anyway. Without this method, the answer is no. */
   acceptServer?(server: DoubtedServer): Promise<boolean>;
 }
 
-/** Throws if no access would allow a restore. */
+/**
+ * Throws if the checkpoint cannot be restored even with editing allowed: a profile is production, or a connection has
+ * changed.
+ */
 export function assertRestorable(observer: Observer, checkpoint: Checkpoint): void {
   refuseProduction(observer, listPlaces(checkpoint));
   const moved = checkpoint.parts.find((part) => !hasSameServer(observer, part));
@@ -56,7 +59,7 @@ export function assertWritable(observer: Observer, checkpoint: Checkpoint): void
   for (const { places } of checkpoint.parts) requireEditable(observer, places[0]);
 }
 
-/** Changes nothing, and rejects if any connection cannot be planned. */
+/** Compares the servers with a checkpoint, without changing them. Rejects if any connection cannot be planned. */
 export async function planRestore(
   call: CheckpointCall,
   checkpoint: Checkpoint,

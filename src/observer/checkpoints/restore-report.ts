@@ -5,7 +5,9 @@ import type { MessageLayout } from "../../core/wording/message-layout";
 import { type OutcomeSummary, summarizeOutcome } from "../edits/outcome";
 import type { RestoreOutcome } from "./apply-restore";
 
-/** The details are a dialog, which cannot hold a failure for each of a thousand files. */
+/**
+ * The most problems that the details list. They are a dialog, which cannot hold a failure for each of a thousand files.
+ */
 const MAX_FURTHER_PROBLEMS = 10;
 
 export interface RestorePurpose {

@@ -8,20 +8,20 @@ import { formatPlaces } from "../changes/place-names";
 import type { Checkpoint, CheckpointContent } from "./checkpoint";
 import type { PlannedRestore } from "./plan-restore";
 
-/** Lines of a confirmation below its question. The whole plan opens as a table. */
+/** The most lines that a confirmation has below its question. The whole plan opens as a table. */
 const MAX_LINES = 7;
-/** Names in one list of a sentence, and characters of each. */
+/** The most names that one sentence lists, and the most characters of each. */
 const [MAX_NAMES, MAX_NAME_LENGTH] = [3, 40];
 const LEVELS: readonly RestoreWarning["level"][] = ["loss", "warning", "note"];
 
 /** A difference with the database or connection that it is in, such as `redis db0`. */
 export interface LocatedDifference extends Difference {
   readonly place: string;
-  /** true: the checkpoint has the whole connection, so the user may not expect this database */
+  /** True if the checkpoint covers the whole connection, so the user may not expect a change in this database. */
   readonly isAnywhere: boolean;
 }
 
-/** What a checkpoint lacks, and what follows from that. */
+/** Says what a checkpoint lacks, and what follows from that. */
 export const describeGaps = ({ parts, omitted }: CheckpointContent): readonly Text[] => [
   ...omitted.map(({ places, why }) =>
     why === undefined
@@ -48,7 +48,10 @@ export function listDifferences({ parts }: PlannedRestore): readonly LocatedDiff
   });
 }
 
-/** The most serious first. @param own those of the caller */
+/**
+ * Lists the warnings of a restore, the most serious first.
+ * @param own Further warnings of the caller.
+ */
 export function listWarnings({ checkpoint, parts }: PlannedRestore, own: readonly Text[]): readonly RestoreWarning[] {
   const unread = parts.flatMap(({ part, gaps: [gap] }) =>
     gap === undefined ? [] : text("What cannot be read now in {0} stays as it is. {1}", formatPlaces(part.places), gap),
@@ -86,7 +89,7 @@ const describeHidden = (hidden: readonly RestoreWarning[]): Text =>
     ? text("“Show Plan” has {0} more warnings, also of what an undo cannot bring back.", count(hidden.length))
     : text("“Show Plan” has {0} more warnings.", count(hidden.length));
 
-/** At most four lines. */
+/** Says what a restore deletes, writes and leaves out, in at most four lines. */
 function describeEffects(all: readonly LocatedDifference[]): readonly Text[] {
   const included = all.filter(({ group }) => !group.isLeftOut);
   const say = (
@@ -116,7 +119,7 @@ function describeEffects(all: readonly LocatedDifference[]): readonly Text[] {
   ];
 }
 
-/** What a check has found after the writes. */
+/** Says what still differs after the writes. */
 export function describeRemaining(places: string, remaining: readonly Difference[]): Text {
   const [names, total] = [nameItems(remaining), sumCounts(remaining)];
   return text("Still different in {0}: {1} ({2}).", places, formatAmount(remaining), abbreviate(names, total));
@@ -125,7 +128,7 @@ export function describeRemaining(places: string, remaining: readonly Difference
 const nameItems = (differences: readonly Difference[]): Text[] =>
   differences.flatMap(({ items }) => items).map(({ name }) => verbatim(clip(name, MAX_NAME_LENGTH)));
 
-/** `3 keys, 1 document` */
+/** Formats the number of items of each kind, such as `3 keys, 1 document`. */
 export const formatAmount = (differences: readonly Difference[]): Text =>
   [...Map.groupBy(differences, ({ noun }) => noun)]
     .map(([noun, own]) => quantity(sumCounts(own), noun))
@@ -133,7 +136,10 @@ export const formatAmount = (differences: readonly Difference[]): Text =>
 
 export const nameGroup = ({ name }: RestoreGroup): Text => (name ? verbatim(name) : text("other names"));
 
-/** `321 keys in redis db3 (trip:*, rider:*), 49 keys in redis db0 (otp:*)`, the largest first. Keys without a prefix are named. */
+/**
+ * Formats amounts with their places and groups, the largest first:
+ * `321 keys in redis db3 (trip:*, rider:*), 49 keys in redis db0 (otp:*)`. Keys without a prefix are named.
+ */
 function formatLocated(differences: readonly LocatedDifference[]): Text {
   const places = sortBySize(Map.groupBy(differences, ({ place }) => place)).map(([place, own]) => {
     const names = sortBySize(Map.groupBy(own, ({ group }) => group)).flatMap(([group, members]) =>
@@ -146,7 +152,7 @@ function formatLocated(differences: readonly LocatedDifference[]): Text {
   return abbreviate(places, places.length, 2 * MAX_NAMES);
 }
 
-/** `15 keys`, or `15 keys in redis db0` where that is not obvious. */
+/** Formats an amount as `15 keys`, or as `15 keys in redis db0` if the place is not obvious. */
 function formatWrites(differences: readonly LocatedDifference[]): Text {
   if (!differences.some(({ isAnywhere }) => isAnywhere)) return formatAmount(differences);
   const places = sortBySize(Map.groupBy(differences, ({ place }) => place));
@@ -154,8 +160,9 @@ function formatWrites(differences: readonly LocatedDifference[]): Text {
 }
 
 /**
- * `12 keys (upnext:42, ratelimit:*)`. The smallest groups come first and name their items, since a single key among
- * many is the one that somebody has edited by hand. The ID of a document says less than its collection.
+ * Formats the replaced items, such as `12 keys (upnext:42, ratelimit:*)`. The smallest groups come first and name their
+ * items, since a single key among many is the one that somebody has edited by hand. The ID of a document says less than
+ * its collection.
  */
 function formatReplaced(differences: readonly LocatedDifference[]): Text {
   const names = differences

@@ -21,7 +21,7 @@ import {
 import { type CheckpointStore, getPartFile } from "./checkpoint-store";
 import { noCheckpoints } from "./offers";
 
-/** What saving and restoring work with. */
+/** The context of one call that saves or restores a checkpoint. */
 export interface CheckpointCall {
   readonly observer: Observer;
   readonly store: CheckpointStore;
@@ -31,7 +31,7 @@ export interface CheckpointCall {
 
 /**
  * Saves these places. A connection that cannot be saved is listed as omitted, unless that leaves nothing.
- * @param allowTrace asks whether values may be read although that leaves this trace
+ * @param allowTrace Asks whether values may be read although that leaves this trace.
  */
 export async function saveCheckpoint(
   call: CheckpointCall,
@@ -105,7 +105,7 @@ const groupByConnection = (places: readonly Address[]): readonly CheckpointPart[
     ).values(),
   ].flatMap(([first, ...rest]): CheckpointPart["places"][] => (first ? [[first, ...rest]] : []));
 
-/** Undefined if the system has no checkpoints. */
+/** Returns the `RestoreSource` of a place, or undefined if its system has no checkpoints. */
 export async function findRestoreSource(
   { observer, signal }: CheckpointCall,
   place: Address,

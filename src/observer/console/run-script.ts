@@ -11,7 +11,7 @@ import { groupLines, type LineGroup } from "./group-lines";
 import type { ScriptLine } from "./script";
 import { findUncheckedBan } from "./unchecked-lines";
 
-/** Characters of responses after which a run stops. */
+/** The total length of the responses, in characters, after which a run reads no more. */
 const MAX_RESPONSE_LENGTH = 8_000_000;
 
 export type StepResult =
@@ -19,7 +19,7 @@ export type StepResult =
   | { readonly kind: "note"; readonly why: Text }
   | { readonly kind: "failed"; readonly failure: Failure };
 
-/** A line, writes that were not sent, or a remark about the whole run. */
+/** One entry in the output of a run: a line's result, writes that were not sent, or a remark about the whole run. */
 export interface ScriptStep {
   readonly lines: readonly ConsoleLine[];
   readonly target?: Address;
@@ -69,7 +69,7 @@ class ScriptRun {
     private readonly commands: readonly ScriptLine[],
   ) {}
 
-  /** Returns whether the run may continue. */
+  /** Runs a group of reads or writes. Returns whether the run may continue. */
   async runGroup({ kind, target, lines }: LineGroup): Promise<boolean> {
     if (kind === "write") return this.write(target, lines);
     return this.host.read(async (progress, signal) => {
@@ -102,7 +102,7 @@ class ScriptRun {
     return result;
   }
 
-  /** Returns whether the server has accepted all lines. */
+  /** Plans, confirms and sends writes. Returns whether the server has accepted all lines. */
   private async write(target: Address, lines: readonly ScriptLine[]): Promise<boolean> {
     const open = new Set<ConsoleLine>(lines);
     let isAccepted = true;
@@ -135,8 +135,9 @@ class ScriptRun {
   }
 
   /**
-   * Outside production, one confirmation covers later lines that destroy no whole key. That of a write covers the
-   * console's later writes, and that of an unchecked line covers the rest of its run.
+   * Plans writes, and returns undefined if the user declines them. Outside production, one confirmation covers later
+   * lines that destroy no whole key. That of a write covers the console's later writes, and that of an unchecked line
+   * covers the rest of its run.
    */
   private async planConfirmed(
     target: Address,

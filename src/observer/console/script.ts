@@ -16,7 +16,7 @@ export interface ScriptLine extends ConsoleLine {
   readonly target: Address | Text;
   /** Why the line cannot run. */
   readonly problem?: InputProblem;
-  /** Set if an unknown command looks like a misspelled one. */
+  /** The hint for an unknown command that looks like a misspelled one. */
   readonly typo?: InputProblem;
 }
 
@@ -63,7 +63,10 @@ function parseTarget(sessions: Connections, written: string): Address | Text {
   );
 }
 
-/** The database of an address, or else its connection's default. Undefined if that has no console. */
+/**
+ * Returns the database of an address, or else its connection's default. The result is undefined if the connection has
+ * no console.
+ */
 export function findDatabase(sessions: Connections, address: Address): Address | undefined {
   const connection = sessions.connection(address);
   const system = connection && findSystem(connection.system);

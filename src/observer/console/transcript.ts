@@ -6,7 +6,7 @@ import { paragraph } from "../../core/failure";
 import { type RenderText, text } from "../../core/text";
 import type { ScriptStep, StepResult } from "./run-script";
 
-/** Limits for repeating the lines and the keys of a step. */
+/** The most lines or keys of a step that the transcript repeats, and the most characters of each. */
 const MAX_REPEATED = 10;
 const MAX_REPEATED_LENGTH = 200;
 
@@ -48,7 +48,7 @@ export class Transcript {
   /** The heading that applies at the end of the text. */
   heading: string | undefined;
 
-  /** @param formatHeading names a target */
+  /** @param formatHeading Returns the name of a target for its heading. */
   constructor(
     private readonly words: RenderText,
     private readonly formatHeading: (target: Address) => string,
@@ -89,7 +89,7 @@ export class Transcript {
     this.addKey(result.key);
   }
 
-  /** Gaps come first, since the end of a long response is out of sight. */
+  /** Adds a response. Its gaps come first, since the end of a long response is out of sight. */
   private addResponse({ json, links, keys, notes, gaps }: ConsoleResponse): void {
     for (const gap of gaps) this.addLine("!", this.words(gapText(gap)));
     for (const note of notes) this.addLine("//", this.words(note));

@@ -2,7 +2,7 @@ import type { Address } from "../../core/address";
 import { type Text, text } from "../../core/text";
 import type { Observer } from "../observer";
 
-/** Why scripts and other unchecked commands may not run at a target. Undefined if they may. */
+/** Returns why scripts and other unchecked commands may not run at a target, or undefined if they may. */
 export function findUncheckedBan({ profiles }: Pick<Observer, "profiles">, target: Address): Text | undefined {
   const profile = profiles.byId(target.profile);
   if (profile?.production) return text("Scripts and unknown commands never run in a production profile.");

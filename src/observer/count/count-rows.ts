@@ -17,13 +17,13 @@ import { planCount } from "./plan-count";
 import { explainTotalRow } from "./total-row";
 
 export interface RowCountOptions {
-  /** only rows that match it are counted, besides the counter's own conditions */
+  /** A filter that rows must match, in addition to the counter's own conditions. */
   readonly filter?: RowFilter;
-  /** the time of `performance.now` after which the rest is a gap */
+  /** The value of `performance.now()` at which the count stops, and reports the rest as a gap. */
   readonly endsAt?: number;
-  /** called a few times a second, when the groups have all rows that were read */
+  /** Receives the progress a few times a second, whenever the groups have all rows that were read. */
   readonly onProgress?: (coverage: Coverage) => void;
-  /** called at the end with the fields that no row has, what was assumed, and the odd rows */
+  /** Receives a hint at the end, about fields that no row has, assumptions, or a row that looks like a total. */
   readonly onHint?: (hint: Text) => void;
 }
 
@@ -82,7 +82,10 @@ export async function countRows(
   return { ...coverage, gaps, ...(table.isNarrowed && { isNarrowed: true }) };
 }
 
-/** @param reasons one for each row that was left out */
+/**
+ * Counts the skipped rows by their reason.
+ * @param reasons One reason for each skipped row.
+ */
 function listRowGaps(reasons: readonly Text[]): readonly Gap[] {
   const counts = new Map<Text, number>();
   for (const why of reasons) counts.set(why, (counts.get(why) ?? 0) + 1);

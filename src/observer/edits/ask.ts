@@ -1,27 +1,30 @@
 import type { Answers, EditInput } from "../../core/contract/edit";
 
-/** Answers the questions of an edit; undefined cancels it. */
+/** The source of the answers to an edit's questions. */
 export interface Asker {
-  /** @param previous the answer of an attempt that did not succeed */
+  /**
+   * Asks for one input, and resolves with undefined if the user cancels the edit.
+   * @param previous The answer from an earlier attempt that did not succeed.
+   */
   ask(input: EditInput, step: Step, previous?: Answer): Promise<Answer | undefined>;
 }
 
-/** `value` is absent where an optional input was left out. */
+/** The answer to one question. Its `value` is absent if an optional input was left out. */
 export interface Answer {
   readonly value?: Answers[string];
 }
 
 export interface Step {
-  /** 1 for the first question */
+  /** The number of the question, counted from 1. */
   readonly number: number;
-  /** undefined while the number of questions depends on the answers */
+  /** The total number of questions, or undefined if that depends on the answers. */
   readonly of?: number;
 }
 
 /**
- * Asks one question after the other, except those that are already answered or do not apply.
- * @param kept answers of earlier attempts by input name; updated after each answer
- * @returns undefined when the user cancelled
+ * Asks one question after the other, except those that are already answered or do not apply. Resolves with undefined if
+ * the user cancels.
+ * @param kept The answers of earlier attempts, by the name of their input. Each new answer is added to it.
  */
 export async function askAll(
   inputs: readonly EditInput[],
@@ -74,7 +77,7 @@ export async function askInList(
   }
 }
 
-/** Why a typed text is invalid. An optional input may be empty, whatever its own check says. */
+/** Returns why a typed text is invalid, if it is. An optional input may be empty, whatever its own check says. */
 export function validateInput(input: EditInput, typed: string): ReturnType<NonNullable<EditInput["check"]>> {
   return typed === "" && input.optional ? undefined : input.check?.(typed);
 }

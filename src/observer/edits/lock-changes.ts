@@ -13,7 +13,7 @@ const MAX_CHANGES = 100;
 export class LockChanges {
   private readonly changes = new BoundedMap<string, LockChange>(MAX_CHANGES);
   private readonly listeners = new Listeners();
-  /** Returns a function that removes the listener. */
+  /** Adds a listener for changes of locks, and returns a function that removes it. */
   readonly onDidChange = this.listeners.add;
 
   constructor(private readonly service: LockService) {}
@@ -27,7 +27,7 @@ export class LockChanges {
     return this.service.mayEdit(connection) ? (["extend", "release"] as const).filter((id) => lock[id]) : [];
   }
 
-  /** @param lock as it was shown to the user */
+  /** Creates the edit that releases or extends a lock. Pass the lock as it was shown to the user. */
   createEdit(id: LockEditId, connection: Address, lock: LockStatus): { edit: Edit; source: EditSource } {
     const { service } = this;
     return createLockEdit(id, {

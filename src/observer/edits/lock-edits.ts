@@ -25,9 +25,9 @@ export type LockEditId = "release" | "extend";
 /** A release or an extension, with the result of each master. */
 export interface LockChange {
   readonly what: LockEditId;
-  /** milliseconds since 1970 */
+  /** When the change began, in milliseconds since 1970. */
   readonly at: number;
-  /** in the order of the plan; absent while the change is in progress */
+  /** The result of each master, in the order of the plan. It is absent while the change is in progress. */
   readonly results?: readonly ActionResult[];
 }
 
@@ -37,7 +37,7 @@ export interface EditedLock {
   readonly lock: LockStatus;
   readonly access: Access;
   openSource(signal: AbortSignal): Promise<LockSource>;
-  /** Called when the change begins, and again with its results. */
+  /** Receives the change when it begins, and again with its results. */
   onChange(change: LockChange): void;
 }
 
@@ -110,7 +110,7 @@ const extend: EditKind<Context> = {
   },
 };
 
-/** @param suggested milliseconds */
+/** Builds the input for the new time to live, with a default of `suggested` milliseconds. */
 const extensionInput = (lock: LockStatus, suggested: number): EditInput => ({
   name: "ttl",
   type: "text",
@@ -165,7 +165,7 @@ async function prepareChange(
   };
 }
 
-/** One sentence for the masters that made the change, and a failure for each of the others. */
+/** Builds an outcome with one sentence for the masters that made the change, and a failure for each of the others. */
 function buildOutcome(what: LockEditId, lock: LockStatus, results: readonly ActionResult[], key: Address): EditOutcome {
   const name = nameText(lock);
   const done = results.filter(({ result }) => result === "done");

@@ -5,13 +5,16 @@ import { isBrief } from "../../core/wording/message-layout";
 
 type Words = (part: Text) => string;
 
-/** Enough for all that an import can say, including its losses. Longer lists, such as one of topics, are counted. */
+/**
+ * The most lines that a notification has for what is left undone. That is enough for all that an import can say,
+ * including its losses. The rest of a longer list is counted.
+ */
 const MAX_LEFT_LINES = 6;
 
 export interface OutcomeSummary {
   readonly severity: "info" | "warning" | "error";
   readonly lines: readonly Text[];
-  /** true: `formatReport` says more than the lines */
+  /** True if `formatReport` says more than the lines. */
   readonly hasDetails: boolean;
 }
 

@@ -7,8 +7,8 @@ import { joinSentences, text } from "../../core/text";
 import type { Sessions } from "../sessions";
 
 /**
- * The next plan after one whose `apply` has rejected, which the user must confirm too. It is for the server that now
- * responds, or without the copy that could not be written. Throws any other error.
+ * Makes a new plan after `apply` has rejected, which the user must confirm too. The plan is for the server that now
+ * responds, or does without the undo copy that could not be written. Any other error is thrown again.
  */
 export async function planAgain(
   sessions: Sessions,

@@ -28,7 +28,7 @@ export function requireEditable(sessions: Sessions, at: Address): Connection {
   throw observeOnly(connection?.profile.name ?? at.profile);
 }
 
-/** A plan that applies only to the connection that it was made for, which may change while the confirmation is open. */
+/** Binds a plan to the connection that it was made for, since that may change while the confirmation is open. */
 export const guardPlan = (sessions: Sessions, at: Address, planned: Connection, plan: EditPlan): EditPlan => ({
   ...plan,
   apply: guardApply(sessions, at, planned, plan.apply),
@@ -53,7 +53,10 @@ export function guardApply(
   };
 }
 
-/** A change that may have been made is reported and refreshes the views, even if the user cancelled it. */
+/**
+ * Turns an unconfirmed failure into an outcome, and throws any other error. A change that may have been made must be
+ * reported and refresh the views, even if the user canceled it.
+ */
 function unconfirmedOutcome(error: unknown, at: Address): AppliedEdit {
   if (!isFailure(error) || !error.unconfirmed) throw error;
   return { done: [], failed: [error], left: [], changed: [at] };

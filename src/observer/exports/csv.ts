@@ -1,20 +1,20 @@
 import { count, type Text, text } from "../../core/text";
 import { Decimal } from "../../core/values/decoded";
 
-/** undefined and null: an empty field */
+/** The value of a CSV field. Both undefined and null become an empty field. */
 export type Field = string | number | bigint | Decimal | boolean | null | undefined;
 
 export interface CsvTable {
-  /** names of the columns for programs, never translated */
+  /** The names of the columns. Programs read them, so they are never translated. */
   readonly header: readonly string[];
   readonly lines: readonly (readonly Field[])[];
-  /** true: an empty text and null are different values */
+  /** True if an empty text and null are different values. */
   readonly isTyped?: boolean;
 }
 
 interface Csv {
   readonly text: string;
-  /** number of fields that were marked with a `'`, see `csv` */
+  /** The number of fields that were marked with a `'`. See `csv`. */
   readonly guarded: number;
 }
 
@@ -30,12 +30,12 @@ interface Csv {
  * one cell, so a text in its first field is marked even if it is a signed number, and a number is marked if the line
  * continues it as a formula with a call. JSON has the exact names.
  *
- * @param quotesEmpty true: an empty text is `""`, which tells it from a missing value
+ * @param quotesEmpty True to write an empty text as `""`, which tells it from a missing value.
  */
 export const csv = ({ header, lines, isTyped = false }: CsvTable, quotesEmpty = isTyped): Csv =>
   csvLines([header, ...lines], quotesEmpty);
 
-/** Like `csv`, for lines that continue a table. */
+/** Works like `csv`, for lines that continue a table. */
 export function csvLines(lines: CsvTable["lines"], quotesEmpty: boolean): Csv {
   let guarded = 0;
   const fieldText = (field: Field, index: number, { length }: readonly Field[]): string => {
@@ -69,9 +69,9 @@ export const markedFields = (guarded: number): Text =>
     count(guarded),
   );
 
-/** the positions where a `'` is inserted */
+/** Matches the positions where a `'` is inserted. */
 const FORMULA = /^(?=[\t\r\n])|(?<=^|[;\t\r\n])(?=[" ]*[=+\-@＝＋－＠])/g;
-/** `-1,5+cmd|…`, where the comma is a decimal separator */
+/** Matches a line such as `-1,5+cmd|…`, which is one formula where the comma is a decimal separator. */
 const NUMBER_THEN_CALL = /^[-+][^,]*,[\deE %]*[-+*/^&=<>].*(\||\w\()/s;
 const NUMBER = /^-?\d+(\.\d+)?$/;
 

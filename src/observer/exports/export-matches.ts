@@ -12,7 +12,7 @@ import { findHits, type Selection } from "../transfer/export-items";
 import { BYTE_ORDER_MARK, csvLines } from "./csv";
 import { type Exported, writeWhole } from "./write-whole";
 
-/** Documents that use IDs as the names of fields would make a column for each ID. */
+/** The most columns of an export. Documents that use IDs as the names of fields would make a column for each ID. */
 const MAX_COLUMNS = 2_000;
 
 export async function exportMatches(

@@ -28,7 +28,7 @@ export interface RowChoice {
   readonly sort?: RowOrder;
 }
 
-/** Characters that are collected for one write. */
+/** The number of characters that are collected for one write. */
 const CHUNK_LENGTH = 65_536;
 
 /** Writes all rows, or the chosen ones, to a file. Rejects if the rows end too early without a gap that says so. */
@@ -142,7 +142,7 @@ class LineWriter {
   }
 }
 
-/** Numbers stay numbers, since a spreadsheet never runs them as a formula. */
+/** Converts a cell to a CSV field. Numbers stay numbers, since a spreadsheet never runs them as a formula. */
 function toField(value: Decoded | undefined, isTyped: boolean): Field {
   if (value === undefined || value === null) return value;
   if (!isTyped && typeof value === "string" && NUMBER.test(value)) return new Decimal(value);

@@ -4,18 +4,18 @@ import type { CsvTable } from "./csv";
 
 /** What copy and export write for the rows of a panel, as CSV or JSON. */
 export interface ExportedRows extends CsvTable {
-  /** what the suggested file name begins with, before the title of the view */
+  /** The start of the suggested file name, before the title of the view. */
   readonly prefix?: string;
-  /** the same as plain JSON, without bigint */
+  /** The rows as plain JSON, without any `bigint`. */
   readonly json?: unknown;
   /** Names what `json` has beyond the columns of its page, if that cannot be read again later. */
   readonly jsonExtras?: Text;
-  /** instead of `json`: writes one line of JSON for each row */
+  /** Writes one line of JSON for each row. Set it instead of `json`. */
   readonly jsonLines?: () => string;
-  /** of the data that the rows come from; its warning is shown after copy and export */
+  /** The coverage of the data that the rows come from. Its warning is shown after a copy or export. */
   readonly coverage?: Coverage;
-  /** What a reader must know about some of the rows. It is said after copy and export. */
+  /** What a reader must know about some of the rows. These notes are shown after a copy or export. */
   readonly notes?: readonly Text[];
-  /** true: the rows may be stale, which is also said after copy and export */
+  /** True if the rows come from a replica and may be stale. A copy or export then says so. */
   readonly fromReplica?: boolean;
 }

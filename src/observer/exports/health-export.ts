@@ -8,7 +8,10 @@ import type { ExportedRows } from "./exported-rows";
 const HEADER = ["connection", "system", "time", "state", "tolerates", "critical", "summary"];
 const FINDING_HEADER = ["rule", "severity", "finding", "fix", "uri"];
 
-/** CSV has one line for each finding, and one for a connection without any. JSON has the API's result. */
+/**
+ * Exports the health of the named connections. CSV has one line for each finding, and one for a connection without any.
+ * JSON has the API's result.
+ */
 export function exportedHealth({ connections }: ProfileHealth, names: readonly string[]): ExportedRows {
   const rows = names.flatMap((name) => connections.find(({ connection }) => connection.name === name) ?? []);
   const json = rows.flatMap(({ connection: { name, system }, health }) =>

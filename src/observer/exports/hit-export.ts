@@ -11,7 +11,9 @@ import { MarkCounts, type RowMark } from "./row-marks";
 
 const HEADER = ["address", "time", "key", "value", "headers", "found"] as const;
 
-/** The values are those of the API's `transaction`. */
+/**
+ * The marks for records that an aborted or open transaction affects. Their values are those of the API's `transaction`.
+ */
 const MARKS: Readonly<Record<NonNullable<SearchHit["outcome"]>, RowMark>> = {
   aborted: {
     column: text("Transaction"),
@@ -33,7 +35,7 @@ const MARKS: Readonly<Record<NonNullable<SearchHit["outcome"]>, RowMark>> = {
 
 export const markHit = ({ outcome }: SearchHit): RowMark | undefined => outcome && MARKS[outcome];
 
-/** What was found, for programs: values as JSON with every digit, times by ISO 8601. */
+/** Exports hits for programs, with values as JSON that keeps every digit, and times in ISO 8601. */
 export function exportedHits(hits: readonly SearchHit[]): ExportedRows {
   const all = hits.map(exportHit);
   const marks = new MarkCounts();
@@ -46,7 +48,7 @@ export function exportedHits(hits: readonly SearchHit[]): ExportedRows {
   };
 }
 
-/** Documents or rows. Their CSV has a column for each field, and their JSON is that of all other hits. */
+/** Exports documents or rows. Their CSV has a column for each field, and their JSON is that of all other hits. */
 export function exportedFields(hits: readonly SearchHit[]): ExportedRows {
   const { header, lines } = tabulateFields(hits.map((hit) => getParts(hit)?.value ?? null));
   return { header, lines, isTyped: true, jsonLines: () => exportedHits(hits).jsonLines?.() ?? "" };

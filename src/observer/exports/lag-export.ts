@@ -26,10 +26,10 @@ const HEADER = [
   "problem",
 ];
 
-/** Added only if a job queue is exported, so that other exports keep their columns. */
+/** The columns that are added only if a job queue is exported, so that other exports keep theirs. */
 const JOB_HEADER = ["id", "database", "active", "delayed", "retrying", "failed", "workers", "blocked"] as const;
 
-/** Copy and export of groups: CSV has a line for each partition, JSON is the API's result. */
+/** Exports the chosen groups. CSV has a line for each partition, and JSON is the API's result. */
 export function lagRecords(snapshot: LagSnapshot, rows: readonly string[]): ExportedRows {
   const chosen = chosenBy(rows, snapshot.groups, ({ sample }) => sample.id);
   const more = chosen.some(({ sample }) => sample.kind === "jobs") ? JOB_HEADER : [];

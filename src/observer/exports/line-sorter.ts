@@ -19,12 +19,12 @@ interface Line<K> {
 /** Sorted lines, in blocks that are not empty. */
 type Run<K> = Generator<readonly Line<K>[], undefined> | AsyncGenerator<readonly Line<K>[], undefined>;
 
-/** Sizes in characters. The object and the key of a line count as `LINE_OVERHEAD`. */
+/** The sizes of a run and a block in characters, and what the object and key of each line add to them. */
 const [MAX_RUN_SIZE, BLOCK_SIZE, LINE_OVERHEAD] = [16_000_000, 65_536, 150];
 
 const measure = ({ text }: { readonly text: string }): number => text.length + LINE_OVERHEAD;
 
-/** Lines with equal keys keep their order. */
+/** Sorts more lines than fit into memory. Lines with equal keys keep their order. */
 export class LineSorter<K> {
   private lines: Line<K>[] = [];
   private size = 0;
@@ -33,7 +33,10 @@ export class LineSorter<K> {
   private file: FileHandle | undefined;
   private fileSize = 0;
 
-  /** @param target the exported file. The temporary one lies beside it, since the system's folder may be in memory. */
+  /**
+   * @param target The exported file. The temporary one is beside it, since the system's temporary folder may be in
+   *   memory.
+   */
   constructor(
     private readonly compare: Compare<K>,
     target: string,
@@ -91,7 +94,7 @@ export class LineSorter<K> {
   }
 }
 
-/** A copy that does not keep alive the large string that a cell was cut from. */
+/** Copies a text, so that it does not keep alive the large string that it was cut from. */
 export const detach = (text: string): string => ` ${text}`.slice(1);
 
 function* splitBlocks<K>(lines: readonly Line<K>[]): Generator<readonly Line<K>[], undefined> {

@@ -27,7 +27,7 @@ const HEADER = [
   "warning",
 ];
 
-/** Copy and export of locks: CSV has a line for each lock, JSON is the API's result. */
+/** Exports the chosen locks. CSV has a line for each lock, and JSON is the API's result. */
 export function lockRecords(snapshot: LockSnapshot, rows: readonly string[]): ExportedRows {
   const chosen = chosenBy(rows, snapshot.locks, ({ id }) => id);
   return {

@@ -26,7 +26,7 @@ interface ChosenRow {
   readonly findings: readonly LockFinding[];
 }
 
-/** Copy and export of a lock recording: CSV has a line for each row, and JSON is the command line's `recording`. */
+/** Exports rows of a lock recording. CSV has a line for each row, and JSON is the command line's `recording`. */
 export function exportRecording(state: RecordingState, chosen: readonly ChosenRow[]): ExportedRows {
   const { recording, failure } = state;
   const rows = new Set(chosen.map(({ row }) => row));

@@ -1,10 +1,13 @@
 import { joinSentences, type Text, text } from "../../core/text";
 
-/** Says that a row is no ordinary data, as an aborted record is not. A sum over an export must be able to leave it out. */
+/**
+ * The mark of a row that is not ordinary data, such as an aborted record. It lets a sum over an export leave the row
+ * out.
+ */
 export interface RowMark {
   /** The heading of the column that an export adds for it. */
   readonly column: Text;
-  /** What that column has, in any language. */
+  /** The row's value in that column, which is never translated. */
   readonly value: string;
   describe(rows: number): Text;
 }
@@ -17,7 +20,10 @@ export class MarkCounts {
     this.counts.set(mark, (this.counts.get(mark) ?? 0) + 1);
   }
 
-  /** The sentences for after the export. @param column the one that has the marks */
+  /**
+   * Returns the notes to show after the export.
+   * @param column The name of the column that has the marks.
+   */
   describe(column: string): readonly Text[] {
     const sentences = [...this.counts].map(([mark, rows]) => mark.describe(rows));
     return sentences.length ? [[...sentences, text("See the column “{0}”.", column)].reduce(joinSentences)] : [];

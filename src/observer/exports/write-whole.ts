@@ -6,20 +6,20 @@ import type { Text } from "../../core/text";
 
 export interface Exported {
   readonly rows: number;
-  /** number of fields that were marked because a spreadsheet would run them as a formula */
+  /** The number of fields that were marked because a spreadsheet would run them as a formula. */
   readonly guarded: number;
-  /** why rows or values are missing */
+  /** The reason why rows or values are missing. */
   readonly problem?: Text;
   /** See `ExportedRows.notes`. */
   readonly notes?: readonly Text[];
-  /** True: the rows may be stale. */
+  /** True if the rows come from a replica and may be stale. */
   readonly fromReplica?: boolean;
 }
 
 /**
  * Writes a table to a file. Until it is complete, it has a temporary name: half a table would look like the whole one,
  * and the target may be the file that is being read.
- * @param lacksColumns whether later rows have brought new columns, so that the file is written again with all of them
+ * @param lacksColumns Tells whether later rows have brought new columns. If so, the file is written again.
  */
 export async function writeWhole(
   path: string,

@@ -4,18 +4,24 @@ import { asFailure, isUnanswered } from "../../core/failure";
 import { choosePause, endsPolling, isRejectedLogin, type PollPace } from "../../core/polling";
 import { isExpiry } from "../../core/text";
 
-/** Milliseconds between two rounds. With `ROUND_BUDGET_MS` and `PAUSE_FACTOR`, a change is shown within 10 seconds. */
+/**
+ * The shortest pause between two rounds. With `ROUND_BUDGET_MS` and `PAUSE_FACTOR`, a change is shown within 10
+ * seconds.
+ */
 export const MIN_PAUSE_MS = 4_000;
 export const MAX_PAUSE_MS = 60_000;
-/** Milliseconds after which a round starts no further listing. The remaining levels come first in the next round. */
+/** The time after which a round starts no further listing. The remaining levels come first in the next round. */
 const ROUND_BUDGET_MS = 2_000;
-/** The same limit in rows, since a fast server would otherwise get requests for the whole time. */
+/**
+ * The number of rows after which a round starts no further listing. A fast server would otherwise get requests for the
+ * whole time.
+ */
 const ROUND_BUDGET_ROWS = 5_000;
 /** A pause is this many times as long as the round before it, so a slow server gets fewer requests. */
 const PAUSE_FACTOR = 3;
 /** A level that takes a whole round twice in a row then waits this many times as long. */
 const SLOW_LEVEL_FACTOR = 30;
-/** Milliseconds until a failed listing is repeated, and the longest pause after a failed round. */
+/** The time until a failed listing is repeated, which is also the longest pause after a failed round. */
 const RETRY_MS = 30_000;
 const PACE: PollPace = {
   intervalMs: MIN_PAUSE_MS,
@@ -26,13 +32,13 @@ const PACE: PollPace = {
 
 /** What is known about the age of a level. A tree replaces it whenever it loads the level by itself. */
 export interface Freshness {
-  /** when the rows were last known to be true, in milliseconds since 1970 */
+  /** When the rows were last known to be true, in milliseconds since 1970. */
   confirmedAt: number;
-  /** the revision before the last listing */
+  /** The revision that the probe reported before the last listing. */
   revision?: string;
-  /** start of the last round that listed the level */
+  /** The start of the last round that listed the level. */
   polledAt?: number;
-  /** the level is not listed before this time */
+  /** The time before which the level is not listed again. */
   waitsUntil?: number;
   wasSlow?: boolean;
 }
@@ -46,9 +52,9 @@ export interface FollowedLevel extends ShownLevel {
 interface FollowerContext {
   readonly clock: Clock;
   readonly probe: ProbeLevels;
-  /** the visible levels, parents first */
+  /** Lists the visible levels, parents first. */
   listLevels(): readonly FollowedLevel[];
-  /** Called after each round. Returns the minimum of the next pause in milliseconds. */
+  /** Runs after each round, and returns the minimum of the next pause in milliseconds. */
   endRound(): number;
 }
 
@@ -56,7 +62,7 @@ interface FollowerContext {
 export class Follower {
   private isFollowing = false;
   private round?: AbortController;
-  /** true: the running round may have missed a change that is known to have happened */
+  /** True if the running round may have missed a known change, so another one must follow. */
   private needsRound = false;
   private cancelPause?: () => void;
   private nextRoundAt: number;
@@ -74,7 +80,7 @@ export class Follower {
     this.cancelPause ??= clock.after(Math.max(0, this.nextRoundAt - clock.now()), () => void this.runRound());
   }
 
-  /** Also cancels the requests of a running round. */
+  /** Stops following, and cancels the requests of a running round. */
   stop(): void {
     this.isFollowing = false;
     this.endPause();
@@ -159,6 +165,9 @@ export class Follower {
   }
 }
 
-/** A server may count an expiry much later. Only a listing tells whether the item is gone or was renewed. */
+/**
+ * Whether the time to live of a row has ended. A server may count an expiry much later. Only a listing tells whether
+ * the item is gone or was renewed.
+ */
 const hasExpiredRow = ({ nodes }: ShownLevel, now: number): boolean =>
   nodes.some(({ detail }) => detail?.some((part) => isExpiry(part) && part.value <= now));

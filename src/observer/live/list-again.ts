@@ -3,21 +3,21 @@ import type { Node, Page, ShownLevel } from "../../core/contract/system";
 import { coverageOf, isComplete } from "../../core/coverage";
 import type { Sessions } from "../sessions";
 
-/** Rows outside the loaded pages that are read again. Each costs a request. */
+/** The most rows outside the loaded pages that are read again. Each costs a request. */
 const MAX_KEPT_ROWS = 20;
 
 export interface Listing {
-  /** all loaded pages as one */
+  /** All loaded pages, joined into one. */
   readonly page: Page;
-  /** the rows to keep that still exist, but are not in `page` */
+  /** The rows to keep that still exist, but are not in `page`. */
   readonly kept: readonly Node[];
 }
 
-/** What stays although new rows have displaced it. */
+/** The rows that stay in a level although new ones have displaced them. */
 export interface KeptRows {
-  /** rows such as a selected one, which are read by name */
+  /** The rows that are read again by name, such as a selected one. */
   readonly addresses?: readonly Address[];
-  /** number of rows up to which the level grows, so that all of its rows stay */
+  /** The number of rows up to which the level grows, so that all of its rows stay. */
   readonly maxRows?: number;
 }
 
@@ -68,6 +68,6 @@ function countDisplaced(shown: readonly Node[], page: Page): number {
   return shown.length - last - (page.nodes.length - position);
 }
 
-/** Whether an item that is in neither this page nor those before it does not exist. */
+/** Whether a listing ends with this page and is complete, so that an item which it lacks does not exist. */
 export const hasAllRows = ({ coverage, next, listedAt }: Page): boolean =>
   isComplete(coverage) && next === undefined && listedAt === undefined;

@@ -12,7 +12,7 @@ export const LOCAL_FILES: Connection = {
 
 export const isLocalAddress = ({ profile }: Address): boolean => profile === LOCAL_FILES.profile.id;
 
-/** On Windows, the first segment is the root of the path: `C:\` or `\\server\share\`. */
+/** Converts a path to an address. On Windows, the first segment is the root of the path: `C:\` or `\\server\share\`. */
 export function toLocalAddress(file: string, paths: PlatformPath = path): Address {
   const absolute = paths.resolve(file);
   const top = paths.parse(absolute).root;
@@ -32,7 +32,7 @@ interface TextLinks {
   toParts(link: string): UriParts | undefined;
 }
 
-/** A front end that also takes and returns paths: everything but a `cluster://` address is one. */
+/** Makes a front end take and return local paths too. Any link that is not a `cluster://` address counts as a path. */
 export const withLocalFiles = <Links extends TextLinks>(frontEnd: Links): Links => ({
   ...frontEnd,
   toLink: (address: Address) =>
@@ -44,7 +44,7 @@ export const withLocalFiles = <Links extends TextLinks>(frontEnd: Links): Links 
   },
 });
 
-/** Paths in the working directory are relative. */
+/** Makes a path relative if it is inside the working directory. */
 export function shortenPath(absolute: string): string {
   const relative = path.relative(process.cwd(), absolute);
   return path.isAbsolute(relative) || relative.split(path.sep)[0] === ".." ? absolute : relative || ".";

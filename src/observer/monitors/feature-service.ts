@@ -23,7 +23,7 @@ interface ServiceParts<K extends SourceId, M> {
   readonly feature: K;
   readonly pool: SessionPool;
   monitor(parts: { readonly run: RunOnSource<K> } & Omit<MonitorParts<never>, "read">, connection: Address): M;
-  /** the message for a connection whose system does not offer the feature */
+  /** Returns the message for a connection whose system does not offer the feature. */
   unsupported(connection: Text): Text;
   report(error: unknown): void;
 }
@@ -33,7 +33,7 @@ interface Entry<K extends SourceId, M> {
   readonly monitor: M;
   connection: Connection | undefined;
   historyKey: object | undefined;
-  /** the source of the last session, for look-ups that need no server */
+  /** The source of the last session, for look-ups that need no server. */
   source?: Source<K>;
 }
 
@@ -46,7 +46,7 @@ export class FeatureService<K extends SourceId, S, M extends Monitor<S>> {
   adjust: (snapshot: S, connection: Address) => S = (snapshot) => snapshot;
   private readonly entries = new Map<string, Entry<K, M>>();
   private readonly listeners = new Listeners<[connection: Address]>();
-  /** Called when `current` may have changed. Returns a function that removes the listener. */
+  /** Adds a listener that is called when `current` may have changed, and returns a function that removes it. */
   readonly onDidChange = this.listeners.add;
   private readonly stopListening: () => void;
 
@@ -98,7 +98,7 @@ export class FeatureService<K extends SourceId, S, M extends Monitor<S>> {
 
   /**
    * Reads at once for all subscribers.
-   * @param connection the only connection to read; default: all
+   * @param connection The only connection to read. By default, all are read.
    */
   refresh(connection?: Address): void {
     for (const [key, { monitor }] of this.entries) {
@@ -126,7 +126,7 @@ export class FeatureService<K extends SourceId, S, M extends Monitor<S>> {
     }
   }
 
-  /** The source without opening a session: undefined before the first read. */
+  /** Returns the last source without opening a session, or undefined before the first read. */
   source(connection: Address): Source<K> | undefined {
     return this.entries.get(connectionKey(connection))?.source;
   }

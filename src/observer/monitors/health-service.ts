@@ -30,7 +30,10 @@ export class HealthService extends FeatureService<"health", HealthSnapshot, Heal
     });
   }
 
-  /** A new verdict. A cluster that cannot be read is "unknown"; only an unknown or forbidden connection rejects. */
+  /**
+   * Reads a new verdict. A cluster that cannot be read is "unknown". The call rejects only if the connection does not
+   * exist or is not allowed, or if it is canceled.
+   */
   async readOnce(address: Address, signal: AbortSignal): Promise<Health> {
     await this.parts.pool.access(address);
     try {

@@ -8,14 +8,14 @@ import type { HoldStore } from "../host";
 import { SharedFiles } from "./shared-files";
 
 const FOLDER_VARIABLE = "CLUSTER_OBSERVER_LOCKS_FOLDER";
-/** Several times the size of the most holds that are stored. */
+/** The size limit of one file, which is several times what the most holds take. */
 const MAX_FILE_BYTES = 8 * 2 ** 20;
 
 /** The holds that all processes of a user share. */
 export class HoldsFolder implements HoldStore {
   private readonly path: string;
   private readonly files: SharedFiles;
-  /** The holds for the rest of the task that has listed the folder, since `load` is called for each lock. */
+  /** The loaded holds, which are cached until the current task ends, since `load` is called for each lock. */
   private fresh: readonly unknown[] | undefined;
 
   constructor(environment: Environment) {

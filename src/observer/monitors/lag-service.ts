@@ -63,7 +63,7 @@ export class LagService extends FeatureService<"lag", LagSnapshot, LagMonitor> {
     return this.offer(connection)?.kinds.includes(kind) ?? false;
   }
 
-  /** See `JobQueues.include`. Empty unless the address is a key. */
+  /** Calls `JobQueues.include` for the address of a key, and returns no queues for any other. */
   async includeQueues(address: Address, signal: AbortSignal): Promise<readonly JobQueueSample[]> {
     return this.has(address, "jobs") && this.target(address).topic !== undefined
       ? this.jobs.include(address, signal)
@@ -81,7 +81,7 @@ export class LagService extends FeatureService<"lag", LagSnapshot, LagMonitor> {
     return this.run(connection, signal, async (source) => source.groupAddress(group));
   }
 
-  /** Undefined for a system without offsets. */
+  /** Returns the address of a partition, or undefined in a system without offsets. */
   partitionAddress(
     connection: Address,
     { topic, partition }: Omit<Position, "offset">,
@@ -110,8 +110,8 @@ export class LagService extends FeatureService<"lag", LagSnapshot, LagMonitor> {
   /**
    * A new snapshot of the groups at an address, judged with the existing history. `otherQueues` counts the job queues
    * outside of a database or prefix, and `outside` has the names of the requested rows that are not at the address.
-   * @param groups ids of the groups, and ids or names of the job queues, to return; absent: all at the address
-   * @param pastMs requests the server's past that far back
+   * @param groups The IDs of groups, and the IDs or names of job queues, to return. The default is all at the address.
+   * @param pastMs How far back to request the past from the server.
    */
   async readOnce(
     address: Address,
@@ -155,7 +155,7 @@ export class LagService extends FeatureService<"lag", LagSnapshot, LagMonitor> {
     };
   }
 
-  /** Says so if there is no topic or stream at an address, so that a mistyped name does not look like one without groups. */
+  /** Reports a missing topic or stream, so that a mistyped name does not look like one without groups. */
   private async explainNoTopic(address: Address, name: string, signal: AbortSignal): Promise<readonly Missing[]> {
     const node = await this.parts.pool
       .run(address, signal, (session, inner) => session.find(address, inner))
@@ -173,7 +173,10 @@ export class LagService extends FeatureService<"lag", LagSnapshot, LagMonitor> {
 const mayRead = ({ partitions, problem }: GroupSample, topic: string): boolean =>
   partitions.length ? partitions.some((partition) => partition.topic === topic) : problem !== undefined;
 
-/** Reads a second time if the first snapshot has new groups, and they are few enough to be read in detail. */
+/**
+ * Reads all groups. It reads a second time if the first snapshot has new ones, and all are few enough to be read in
+ * detail.
+ */
 async function readAllGroups(monitor: LagMonitor, signal: AbortSignal): Promise<LagSnapshot> {
   const known = groupIds(monitor.last);
   const snapshot = await monitor.once(signal, known.length <= MAX_DETAILED_GROUPS ? known : []);
@@ -183,6 +186,6 @@ async function readAllGroups(monitor: LagMonitor, signal: AbortSignal): Promise<
     : snapshot;
 }
 
-/** Job queues have no details to read. */
+/** Lists the IDs of a snapshot's groups without the job queues, which have no details to read. */
 const groupIds = (snapshot: LagSnapshot | undefined): readonly string[] =>
   (snapshot?.groups ?? []).flatMap(({ sample }) => (sample.kind === "jobs" ? [] : sample.id));

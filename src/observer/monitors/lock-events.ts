@@ -9,7 +9,7 @@ interface Listening {
   readonly connection: Address;
   readonly lock: LockName;
   state: "waiting" | "live";
-  /** absent while the connection is not monitored */
+  /** The controller that ends the subscription. It is absent while the connection is not monitored. */
   subscription?: AbortController;
 }
 
@@ -20,7 +20,7 @@ interface Listening {
 export class LockEvents {
   private readonly wanted = new Map<string, Listening>();
   private readonly listeners = new Listeners();
-  /** Returns a function that removes the listener. */
+  /** Adds a listener for changes of the subscriptions, and returns a function that removes it. */
   readonly onDidChange = this.listeners.add;
   private readonly stopFollowing: () => void;
 
@@ -31,7 +31,7 @@ export class LockEvents {
     this.stopFollowing = service.onDidChange((connection) => this.looked(connection));
   }
 
-  /** Whether the connection's system supports events; undefined before the first read. */
+  /** Whether the connection's system supports events. It is false before the first read. */
   canListen(connection: Address): boolean {
     return this.service.source(connection)?.listen !== undefined;
   }
@@ -40,7 +40,10 @@ export class LockEvents {
     return this.wanted.get(lockKey(connection, id))?.state;
   }
 
-  /** Rejects with a `Failure` if the servers do not send events. Their settings are never changed. */
+  /**
+   * Subscribes to the events of a lock. Rejects with a `Failure` if the servers do not send events. Their settings are
+   * never changed.
+   */
   async listen(connection: Address, { id, name, database }: LockStatus): Promise<void> {
     const key = lockKey(connection, id);
     if (this.wanted.has(key)) return;

@@ -23,7 +23,7 @@ export interface RecordingState {
   readonly isRunning: boolean;
   /** When a running recording reaches its time limit. */
   readonly endsAt?: number;
-  /** Why it has ended, unless it was stopped or reached its limit. Its last commands may then be missing. */
+  /** Why the recording has ended, unless it was stopped or reached its limit. Its last commands may then be missing. */
   readonly failure?: Failure;
 }
 
@@ -31,7 +31,7 @@ export interface RecordingOptions {
   readonly maxMs?: number;
   /** Globs of names that are locks, in addition to those of the profile. */
   readonly patterns?: readonly string[];
-  /** The locks that the result covers; default: all. */
+  /** Selects the locks that the result covers. The default is all of them. */
   readonly selects?: (lock: LockName) => boolean;
 }
 
@@ -53,7 +53,7 @@ interface Run {
   readonly lifetime: AbortController;
   starting?: Promise<void>;
   stopping?: Promise<void>;
-  /** Absent while it is starting. */
+  /** The feed of commands. It is absent while the recording is starting. */
   feed?: LockFeed;
 }
 
@@ -62,7 +62,7 @@ interface Result {
   readonly historyKey: object | undefined;
   readonly replay: LockReplay;
   status: Omit<RecordingState, "recording">;
-  /** Built on demand, and kept until the next update. */
+  /** The state that `current` returns. It is built on demand, and kept until the next update. */
   state?: RecordingState;
 }
 
@@ -73,7 +73,7 @@ export class LockRecordings {
   private readonly runs = new Map<string, Run>();
   private readonly results = new Map<string, Result>();
   private readonly listeners = new Listeners<[connection: Address]>();
-  /** Called when `current` may have changed. Returns a function that removes the listener. */
+  /** Adds a listener that is called when `current` may have changed, and returns a function that removes it. */
   readonly onDidChange = this.listeners.add;
   private readonly clock: Clock;
   private readonly stopListening: () => void;
@@ -91,8 +91,8 @@ export class LockRecordings {
   }
 
   /**
-   * Resolves once commands are being received. A recording that is already running continues unchanged.
-   * @param signal cancels only the start
+   * Starts a recording, and resolves once commands are being received. One that is already running continues unchanged.
+   * @param signal Cancels only the start.
    */
   async start(connection: Address, options: RecordingOptions, signal: AbortSignal): Promise<void> {
     const key = connectionKey(connection);
@@ -112,7 +112,9 @@ export class LockRecordings {
     return run.starting;
   }
 
-  /** Resolves when the result has all commands that the servers have run so far, or else a `failure`. */
+  /**
+   * Stops a recording. Resolves when the result has all commands that the servers have run so far, or else a `failure`.
+   */
   async stop(connection: Address): Promise<void> {
     const run = this.runs.get(connectionKey(connection));
     if (!run) return;
@@ -125,7 +127,7 @@ export class LockRecordings {
     return run.stopping;
   }
 
-  /** The same object until something changes. */
+  /** Returns the running or last recording of a connection. It is the same object until something changes. */
   current(connection: Address): RecordingState | undefined {
     const result = this.results.get(connectionKey(connection));
     if (!result) return undefined;

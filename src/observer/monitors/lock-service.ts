@@ -88,7 +88,7 @@ export class LockService extends FeatureService<"locks", LockSnapshot, LockMonit
     return own && (rows.get(id) ?? rows.get(`${id}@${own.id}`));
   }
 
-  /** The lock that a key of the tree would be. */
+  /** Returns the `LockName` for a key of the tree. It names a database only if that is not the source's own. */
   async resolveName(address: Address, name: Uint8Array, signal: AbortSignal): Promise<LockName> {
     const { database } = this.target(address);
     const own = await this.run(address, signal, async (source) => source.database);
@@ -106,7 +106,7 @@ export class LockService extends FeatureService<"locks", LockSnapshot, LockMonit
 
   /**
    * A new snapshot of the locks at and below an address, judged with the existing history.
-   * @param patterns globs of names that are locks; only those that match one are returned
+   * @param patterns Globs of names that are locks. If there are any, only locks that match one are returned.
    */
   async readOnce(scope: Scope, patterns: readonly string[], signal: AbortSignal): Promise<LockSnapshot> {
     const { address } = scope;
@@ -128,7 +128,10 @@ export class LockService extends FeatureService<"locks", LockSnapshot, LockMonit
     return { ...snapshot, locks: inDatabase.filter((lock) => isBelow(lock) || (isOwn(lock) && !isFolder)) };
   }
 
-  /** Whether a lock is at or below an address, and matches one of the patterns if there are any. Call it after a read. */
+  /**
+   * Creates a function that tells whether a lock is at or below an address, and matches one of the patterns if there
+   * are any. Call it after a read.
+   */
   createSelector(scope: Scope, patterns: readonly string[]): (lock: LockName) => boolean {
     const { name, database } = this.target(scope.address);
     const own = this.source(scope.address)?.database;

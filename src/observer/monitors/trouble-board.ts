@@ -16,7 +16,10 @@ import {
 import type { LagService } from "./lag-service";
 import type { LockService } from "./lock-service";
 
-/** Milliseconds between two reads. The longest is below the gap at which lag rules no longer measure a commit interval. */
+/**
+ * The bounds of the time between two reads. The upper one is below the gap at which lag rules no longer measure a
+ * commit interval.
+ */
 const [MIN_INTERVAL_MS, MAX_INTERVAL_MS] = [10_000, 50_000];
 /** An interval is this many times as long as the last read, so that a monitor takes about 1 % of a core. */
 const INTERVAL_FACTOR = 100;
@@ -36,7 +39,7 @@ interface Poll {
   readonly connection: Connection;
   readonly feature: MonitoredFeature;
   readonly closing: AbortController;
-  /** absent until the session has said whether reading leaves a trace */
+  /** Whether reading leaves a trace. It is absent until the session has answered or failed. */
   answer?: { readonly trace?: Text; readonly failure?: Failure };
   subscription?: Subscription<unknown>;
 }
@@ -56,7 +59,7 @@ export class TroubleBoard {
   /** The history keys of the connections that may be checked in spite of a trace. Other servers get another key. */
   private readonly allowed = new WeakSet<object>();
   private readonly listeners = new Listeners();
-  /** Called when a summary may have changed. Returns a function that removes the listener. */
+  /** Adds a listener that is called when a summary may have changed, and returns a function that removes it. */
   readonly onDidChange = this.listeners.add;
   private readonly stopListening: readonly (() => void)[];
 
@@ -69,7 +72,7 @@ export class TroubleBoard {
     ];
   }
 
-  /** @param profiles the IDs of those whose rows are visible, and may follow the server */
+  /** Sets the IDs of the profiles to poll: those whose rows are visible and may follow the server. */
   setPolled(profiles: Iterable<string>): void {
     this.polled = new Set(profiles);
     this.update();
@@ -87,7 +90,10 @@ export class TroubleBoard {
     return this.parts.allowsTrace(connection) || (key !== undefined && this.allowed.has(key));
   }
 
-  /** @param mayPoll false: it is a production profile, which has findings only while a panel or watch reads them */
+  /**
+   * Sums up the lag, jobs and locks of one profile.
+   * @param mayPoll False for a production profile, which has findings only while a panel or watch reads them.
+   */
   summarize(profile: string, mayPoll: boolean): readonly TroubleSummary[] {
     const own = this.parts.pool.connections().filter((connection) => connection.profile.id === profile);
     if (!own.some((connection) => this.isOpen(connection))) return [];

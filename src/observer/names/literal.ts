@@ -1,26 +1,28 @@
 // Finds the string at a position in a line of any language. It knows no grammar, only what most languages share.
 import { MAX_NAME_LENGTH } from "../known-names";
 
-/** Longer lines are minified or generated, and are not scanned. */
+/** The longest line that is scanned. Longer ones are minified or generated. */
 export const MAX_LINE_LENGTH = 2_000;
 
 /** A name as code writes it. */
 export interface WrittenName {
   readonly text: string;
-  /** the text around its placeholders: `["lock:", ""]` for `lock:%s`. One part: it is no template. */
+  /**
+   * The text around the name's placeholders, such as `["lock:", ""]` for `lock:%s`. A name without any has one part.
+   */
   readonly parts: readonly string[];
 }
 
 export interface Literal extends WrittenName {
-  /** offsets in the line, without the quotes */
+  /** The offsets of the literal in its line, without the quotes. */
   readonly start: number;
   readonly end: number;
 }
 
-/** "yaml" and "properties" (also `.env` and `.ini`) have values without quotes. */
+/** The syntax of a line. In "yaml" and "properties", which includes `.env` and `.ini`, values need no quotes. */
 export type Syntax = "code" | "yaml" | "properties";
 
-/** `${id}`, `#{id}`, `{id}`, `{{id}}`, `\(id)`, `$id`, `%s`, `%05d`, `%(id)s`, `%1$s` and `*` */
+/** Matches `${id}`, `#{id}`, `{id}`, `{{id}}`, `\(id)`, `$id`, `%s`, `%05d`, `%(id)s`, `%1$s` and `*`. */
 const PLACEHOLDER =
   /[$#]?\{\{?[^{}]*\}\}?|\\\([^()]*\)|\$[A-Za-z_]\w*|%(?:\(\w+\)|\d+\$)?[-+0#]?\d*(?:\.\d+)?l{0,2}[sdvfxqiu]|\*/;
 
@@ -32,7 +34,10 @@ export function parseWrittenName(text: string, isContinued = false): WrittenName
   return { text, parts: isContinued && parts.at(-1) ? [...parts, ""] : parts };
 }
 
-/** The literal that includes a position or has a quote there. Undefined if it is empty or too long for a name. */
+/**
+ * Finds the literal that includes a position, or has a quote there. Returns undefined if it is empty or too long for a
+ * name.
+ */
 export function findLiteral(line: string, position: number, syntax: Syntax): Literal | undefined {
   if (line.length > MAX_LINE_LENGTH) return undefined;
   const found = findQuoted(line, position) ?? (syntax === "code" ? undefined : findUnquoted(line, position, syntax));

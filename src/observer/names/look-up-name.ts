@@ -20,9 +20,9 @@ const GRACE_MS = 1_500;
 
 export interface NameLookup {
   readonly found: readonly CodeName[];
-  /** the connections that may have the name although it was not found there */
+  /** The connections that may have the name although it was not found there. */
   readonly unchecked: readonly { readonly connection: Connection; readonly why: Text }[];
-  /** if nothing was found: a name that differs by a typo, or a prefix of the name */
+  /** A suggestion if nothing was found: a name that differs by a typo, or a prefix of the name. */
   readonly nearest?: CodeName;
 }
 

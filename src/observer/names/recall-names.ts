@@ -9,14 +9,14 @@ const MAX_RECALLED = 3;
 
 export interface RecalledName extends KnownName {
   readonly connection: Connection;
-  /** true: the server has just confirmed it */
+  /** True if the server has just confirmed that the item exists. */
   readonly isCurrent: boolean;
 }
 
 /**
  * The known names that a string stands for. Those of open sessions are read again, so that deleted ones are left out.
  * Only names that came from a server are sent to it, never the string.
- * @param timeout resolves when the caller stops waiting for servers
+ * @param timeout A promise that resolves when the caller stops waiting for servers.
  */
 export async function recallNames(
   observer: Observer,
@@ -46,7 +46,10 @@ export async function recallNames(
   return { names, more: all.length - names.length };
 }
 
-/** Even in an open session, a call may log in again, which can prompt if it uses SSH or runs a command for a secret. */
+/**
+ * Whether a hover may send a request to a connection. Even in an open session, a call may log in again, which can
+ * prompt if it uses SSH or runs a command for a secret.
+ */
 function mayAsk(observer: Observer, connection: Connection): boolean {
   const mayPrompt = Object.keys(connection.values).some((field) => field === "ssh" || field.endsWith("Command"));
   const { production } = observer.profiles.byId(connection.profile.id) ?? {};

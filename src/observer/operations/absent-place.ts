@@ -9,13 +9,16 @@ import { addHints } from "./completeness";
 import type { OperationName, Results } from "./operations";
 import { isFound } from "./read-locks";
 
-/** As the caller gave them. */
+/** The options of an operation as the caller gave them, before validation. */
 type Options = Readonly<Record<string, unknown>>;
 
 interface AbsenceRule<Result> {
-  /** false: the result proves that the place exists */
+  /** Returns false if the result proves that the place exists. */
   mayBeAbsent(result: Result, at: Located): boolean;
-  /** Set if the result is true even then, as for a mark of what a program will create. It is a hint instead of an error. */
+  /**
+   * The hint that replaces the error if the result is true even for an absent place, as for a mark of what a program
+   * will create.
+   */
   readonly hint?: Text;
 }
 
@@ -79,7 +82,10 @@ export const isKeyPrefix = ({ observer, address, pattern }: Located): boolean =>
   findLevels(observer, address) === "keys" &&
   (pattern !== undefined || (address.path.at(-1) === "" && findKey(observer, address) !== undefined));
 
-/** Keys come and go, so that none of them is a true answer, which programs check for. */
+/**
+ * Builds the hint for a prefix or pattern without keys. That is not an error, since keys come and go, and programs
+ * check that there are none.
+ */
 export async function explainNoKeys({ observer, address, pattern, signal }: Located, mayScan: boolean): Promise<Text> {
   const none =
     pattern === undefined
@@ -89,7 +95,7 @@ export async function explainNoKeys({ observer, address, pattern, signal }: Loca
   return suggestion ? joinSentences(none, suggestion) : none;
 }
 
-/** For an agent, the existence of a row or an entry would confirm a guess of a masked value. */
+/** Whether an agent's call addresses a row or an entry, whose existence would confirm a guess of a masked value. */
 function isData({ observer, address, mask }: Call): boolean {
   const disclosure = mask && observer.disclosure(address);
   return (
@@ -97,7 +103,7 @@ function isData({ observer, address, mask }: Call): boolean {
   );
 }
 
-/** For `catch`: puts the nearest name in place of the advice of a failure "notFound". */
+/** Creates a handler for `catch` that replaces the advice of a "notFound" failure with the nearest name. */
 export const withSuggestion =
   ({ observer, address, signal }: Located, { from, to }: Options = {}) =>
   async (error: unknown): Promise<never> => {

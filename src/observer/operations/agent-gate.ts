@@ -6,10 +6,16 @@ import { compileMask, type Mask } from "../../features/masking/mask";
 import { decodeEmbedded } from "../masking/decode-embedded";
 import type { Observer } from "../observer";
 
-/** A reload of the settings makes new profiles, so a changed mask applies to the next call. */
+/**
+ * The compiled mask of each profile. A reload of the settings makes new profiles, so a changed mask applies to the next
+ * call.
+ */
 const masks = new WeakMap<Profile, Mask>();
 
-/** The mask of a profile that allows agents. Throws for any other, with the same message if it does not exist. */
+/**
+ * Returns the mask of a profile that allows agents. For any other, it throws the same message as for one that does not
+ * exist.
+ */
 export function admitAgent({ profiles, consent }: Observer, id: string): Mask {
   const profile = profiles.byId(id);
   const agents = profile?.agents;

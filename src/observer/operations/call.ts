@@ -19,25 +19,25 @@ export interface Call<Link = unknown> extends Scope {
   readonly frontEnd: FrontEnd<Link>;
   /** Renders English, with the advice for the front end's audience. */
   readonly render: RenderText;
-  /** Set for an agent: nothing in the result may depend on a field that it masks. */
+  /** The mask of an agent's call. Nothing in the result may depend on a field that it hides. */
   readonly mask?: Mask;
-  /** Set with `mask`: keeps values out of addresses, cursors and gaps. */
+  /** The screen that keeps values out of addresses, cursors and gaps. It is set together with `mask`. */
   readonly screen?: Screen;
 }
 
 /** How a front end writes and reads addresses. */
 export interface FrontEnd<Link> {
   toLink(address: Address): Link;
-  /** Undefined if the link is no URI. Callers without types can pass anything. */
+  /** Splits a link into its parts, or returns undefined if it is not a URI. Callers without types can pass anything. */
   toParts(link: Link): UriParts | undefined;
   /**
-   * true: a search without `allowTrace` pauses before it leaves a trace, and its cursor counts as permission. Only for the
-   * extension API, which was released that way: programs follow every cursor.
+   * True if a search without `allowTrace` pauses before it leaves a trace, and its cursor counts as permission.
+   * Programs follow every cursor, so only the extension API sets this, because it was released that way.
    */
   readonly cursorAllowsTrace?: boolean;
-  /** After this time, a search returns a cursor, and a count its groups so far. Absent: there is no such limit. */
+  /** The time after which a search returns a cursor, and a count its groups so far. By default, there is no limit. */
   readonly maxSearchMs?: number;
-  /** true: results are written by `exactJson`, so they may contain a `NumberLiteral` */
+  /** True if results are written by `exactJson`, so they may contain a `NumberLiteral`. */
   readonly writesJson?: boolean;
   /** If set, `decode` passes all rows after its first page to it, instead of returning them in pages. */
   readonly takeBatch?: TakeBatch;
@@ -45,28 +45,34 @@ export interface FrontEnd<Link> {
   takeChanges?(changes: readonly ApiChange<Link>[], summary: ChangesSummary<Link>): Promise<void>;
   /** If set, `changes` passes the shape of the run to it, and compares that with the baseline that it returns. */
   readonly chooseBaseline?: (run: RunShapes) => Baseline | undefined;
-  /** Like `takeChanges`, for the groups of `count`, without empty parts. */
+  /** If set, `count` passes its groups to it in parts. Unlike with `takeChanges`, no part is empty. */
   readonly takeGroups?: (groups: ApiCount["groups"]) => Promise<void>;
   /** If set, `changes` passes a long report to it instead of `takeChanges`, and returns neither changes nor a cursor. */
   takeAbridged?(abridged: AbridgedChanges<Link>, summary: ChangesSummary<Link>): Promise<void>;
-  /** true: the rules for values examine one batch of each kind, since decoding all takes longer than streaming them. */
+  /**
+   * True if the rules for values examine only one batch of each kind, since decoding all takes longer than streaming
+   * them.
+   */
   readonly samplesValues?: boolean;
-  /** Called as soon as it is known that a mark, a comparison or a count reaches its limit. The work continues. */
+  /** Receives a notice as soon as a mark, a comparison or a count is known to reach its limit. The work continues. */
   readonly onLimit?: (notice: string) => void;
   /** If set, `read` passes its bytes to it as they arrive, instead of returning them. */
   readonly takeBytes?: TakeBytes;
-  /** true: only profiles with the field `agents` can be reached, and results are masked */
+  /** True if the caller is an agent. It reaches only profiles with the field `agents`, and its results are masked. */
   readonly isAgent?: boolean;
-  /** Who reads the failures and gaps, so that `advice.ts` replaces advice that needs a window. Default: "agent" with `isAgent`; otherwise the advice stays. */
+  /**
+   * The reader of failures and gaps, for whom `advice.ts` replaces advice that needs a window. With `isAgent`, the
+   * default is "agent". Without an audience, the advice stays.
+   */
   readonly audience?: Audience;
-  /** Called a few times a second while a search or count reads, with one line such as "Searched 12 of 34 files". */
+  /** Receives a line such as "Searched 12 of 34 files" a few times a second, while a search or count reads. */
   readonly onProgress?: (line: string) => void;
 }
 
 /** The members of a report that are the same on each of its pages. */
 export type ChangesSummary<Link> = Omit<ApiChanges<Link>, "changes" | "complete" | "coverage">;
 
-/** What stands for the changes of a long report. */
+/** The groups and examples that replace the list of changes in a long report. */
 export interface AbridgedChanges<Link> {
   readonly groups: readonly { readonly group: ApiChangeGroup<Link>; readonly examples: readonly ApiChange<Link>[] }[];
   /** The number of the remaining groups and of their changes, without job queues. */

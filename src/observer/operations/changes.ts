@@ -24,12 +24,18 @@ import { exportChange } from "./export-change";
 import { exportSummary, type SummarizedReport, summarizeReport } from "./export-summary";
 import { InvalidOption } from "./input";
 
-/** Programs cannot release a mark, so only the last ones are kept: this many, with at most this many items. */
+/**
+ * The most marks that are kept, and the most items in all of them. Programs cannot release a mark, so the oldest are
+ * dropped.
+ */
 const MAX_MARKS = 16;
 const MAX_ITEMS = 4_000_000;
-/** The same for the comparisons that cursors can continue. */
+/** The most comparisons that are kept for cursors to continue. */
 const MAX_REPORTS = 16;
-/** The size of a part for `takeChanges`, and what a change adds to its values. Small parts die young, which is cheap. */
+/**
+ * The size of a part for `takeChanges`, and what each change adds to its values. Small parts are cheap for the garbage
+ * collector.
+ */
 const [PART_BYTES, CHANGE_BYTES] = [64 * 1024, 100];
 
 /** The marks of one observer by their IDs, and its reports by the beginning of their cursors. The oldest come first. */
@@ -173,7 +179,7 @@ async function compare(
   return summarizeReport(call, taken, report);
 }
 
-/** A place that was not marked is refused, since "no changes" would be untrue. */
+/** Resolves the option `within`. A place that was not marked is refused, since "no changes" would be untrue. */
 async function resolveWithin({ screen, signal }: Call, { places }: Mark, within: string): Promise<Address> {
   const given = parseAddress(within);
   if (!given) throw new InvalidOption("within must be the cluster:// address of a connection, or of a place in it");

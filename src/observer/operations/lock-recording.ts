@@ -70,7 +70,7 @@ export function withRecordedAges(now: ApiLocks, { recording, database }: Recordi
   return { ...now, locks };
 }
 
-/** Leaves out the findings that the user has accepted. */
+/** Converts findings for programs, and leaves out those that the user has accepted. */
 export function apiLockFindings(
   findings: readonly LockFinding[],
   database: string | undefined,
@@ -102,7 +102,7 @@ function apiLockName(lock: LockName, own: string | undefined): ApiLockName {
   return { name: shown(lock.name), ...(database !== undefined && { database: Number(database) }) };
 }
 
-/** The server reports microseconds, so further digits are rounding errors. */
+/** Rounds milliseconds to the microseconds that the server reports. Further digits are rounding errors. */
 const round = (ms: number): number => Math.round(ms * 1_000) / 1_000;
 
 function roundTimes<Name extends string>(

@@ -45,9 +45,12 @@ export interface Results<Link> {
 export type OperationName = keyof Results<unknown>;
 
 export interface Operation<Name extends OperationName> {
-  /** "address": a connection or anything in it · "profile": also a whole profile · "none": it takes no address */
+  /**
+   * The addresses that the operation takes. "address" is a connection or anything in it, and "profile" also allows a
+   * whole profile.
+   */
   readonly target: "address" | "profile" | "none";
-  /** the schema of each option */
+  /** The schema of each option. */
   readonly input: v.ObjectEntries;
   /** Validates the options, and runs the operation. */
   run<Link>(call: Call<Link>, options: unknown): Promise<Results<Link>[Name]>;

@@ -7,7 +7,7 @@ const MIN_TIME = 1e12;
 
 /**
  * Parses the start of a period that lasts until now. The result is itself a valid input.
- * @param name the option as its user writes it
+ * @param name The name of the option as its user writes it, for messages.
  */
 export function parseSince(name: string, given: string | number, now: number): number {
   const since = parseMoment(`${given}`, undefined, now);

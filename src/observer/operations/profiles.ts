@@ -39,7 +39,10 @@ export function listProfiles<Link>({
   };
 }
 
-/** An agent sees only the profiles that allow it, and only their problems. */
+/**
+ * Lists the profiles and problems that the caller may see. An agent sees only the profiles that allow it, and only
+ * their problems.
+ */
 function listVisible({ all, problems }: Profiles, isAgent = false): Pick<Checked, "profiles" | "problems"> {
   if (!isAgent) return { profiles: all, problems };
   const profiles = all.filter(({ agents }) => agents);

@@ -5,7 +5,7 @@ import { flag, string, wholeNumber } from "./input";
 const POSITION = "a whole number of milliseconds, { offset } with a whole number, or { group }";
 const integer = v.pipe(v.number(), v.safeInteger(POSITION));
 
-/** An offset may be given as digits, since JSON numbers lose those beyond 2^53. */
+/** The schema of `from` and `to`. An offset may be given as digits, since JSON numbers lose those beyond 2^53. */
 const position: v.GenericSchema<unknown, SearchPosition> = v.union(
   [
     v.pipe(

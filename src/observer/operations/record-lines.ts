@@ -10,7 +10,7 @@ import type { FrontEnd } from "./call";
 /** Where a front end prints all hits as lines of JSON. */
 export interface LineOutput {
   readonly writer: JsonWriter;
-  /** Resolves when the reader is ready for more. */
+  /** Prints lines, and resolves when the reader is ready for more. */
   print(lines: Uint8Array): Promise<void>;
 }
 
@@ -21,12 +21,12 @@ export interface PrintingFrontEnd<Link> extends FrontEnd<Link> {
 
 const [FOUND, KEY, VALUE] = [Buffer.from(',"found":'), Buffer.from(',"key":'), Buffer.from(',"value":')];
 const [HEADERS, NO_HEADERS, END] = [Buffer.from(',"headers":'), Buffer.from(',"headers":{}'), Buffer.from("}\n")];
-/** The beginning of a longer value. */
+/** The reused buffer for the beginning of a value, followed by an ellipsis. */
 const EXCERPT = Buffer.from(`${" ".repeat(AROUND)}…`);
 
 /** Writes the lines of `exportHit` straight from the bytes of records. The objects of a hit cost twice as much as reading it. */
 export class RecordLines implements RecordPrinter {
-  /** for each hit of the step, the position of its line among the written ones */
+  /** The byte offset in the written lines at which each hit of the step belongs. */
   private readonly positions: number[] = [];
   private hasPrinted = false;
 

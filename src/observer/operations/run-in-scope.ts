@@ -34,7 +34,7 @@ export const VALUES_OF_MATCHES = text(
 
 /**
  * Runs an operation on what its address stands for. If a pattern is taken literally, the result or failure says so.
- * @param isContinued true: the call has a cursor
+ * @param isContinued True if the call has a cursor.
  */
 export async function runInScope<Result extends object>(
   name: string,
@@ -64,14 +64,17 @@ export async function runInScope<Result extends object>(
 export const explainPattern = (pattern: string): Text =>
   text("Nothing has the exact name “{0}”, so it was taken as a pattern.", pattern);
 
-/** A `?` begins the part of a document, such as `1000` or `after-5-0`. Followed by anything else, it is a wildcard. */
+/**
+ * Moves an address's `?` into its path if it is a wildcard. Otherwise it begins the part of a document, such as `1000`
+ * or `after-5-0`.
+ */
 export function withQuestionMark(address: Address): Address {
   const { path, part } = address;
   if (part === undefined || !/^:|^\.|[*?/]/.test(part)) return address;
   return { ...address, path: `${path.join("/")}?${part}`.split("/"), part: undefined };
 }
 
-/** What to type if nothing has an address. */
+/** Suggests how to write an address at which nothing was found. */
 function adviseOnName(observer: Observer, address: Address, takesPattern: boolean): Text | undefined {
   const levels = findLevels(observer, address);
   if (!levels && address.path.some(hasWildcard))

@@ -19,7 +19,7 @@ import { runScreened } from "./run-screened";
 
 /**
  * Runs an operation for a front end. Every rejection has a `code`.
- * @param options the operation's input, and optionally `signal`
+ * @param options The operation's input, and optionally `signal`.
  */
 export async function runOperation<Name extends OperationName, Link>(
   observer: Observer,
@@ -37,7 +37,10 @@ export async function runOperation<Name extends OperationName, Link>(
   }
 }
 
-/** For the API, which was released to accept unknown options. The command line and agents get an error for them. */
+/**
+ * Adds a hint for each unknown option. The API was released to accept these, while the command line and agents get an
+ * error.
+ */
 export function withUnknownOptions<Result extends object>(
   name: OperationName,
   options: unknown,
@@ -90,7 +93,10 @@ async function checkAndRun<Name extends OperationName, Link>(
   }
 }
 
-/** The mask for an agent's call. Rejects unless the profile allows agents; for `changes`, that of the mark. */
+/**
+ * Returns the mask for an agent's call, and rejects unless the profile allows agents. For `changes`, the mark's profile
+ * decides.
+ */
 async function findMask(
   observer: Observer,
   name: OperationName,
@@ -103,7 +109,10 @@ async function findMask(
   return admitAgent(observer, (await import("./changes")).findMarkedAddress(observer, id).profile);
 }
 
-/** The address of a profile has an empty connection, and that of all profiles also an empty profile. */
+/**
+ * Converts a front end's link to an address. The address of a profile has an empty connection, and that of all profiles
+ * also an empty profile.
+ */
 export function resolveLink<Link>(
   link: Link | undefined,
   target: Operation<OperationName>["target"],

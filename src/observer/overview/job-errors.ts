@@ -4,13 +4,19 @@ import { countFailedJobs } from "../../features/lag/job-rows";
 import type { LagSnapshot } from "../../features/lag/snapshot";
 
 const MAX_QUEUES = 8;
-/** The jobs that are read of each queue. The Jobs page starts with as many, and so shows the same counts. */
+/**
+ * The number of failed jobs that are read from each queue. The Jobs page starts with as many, and so shows the same
+ * counts.
+ */
 const MAX_JOBS = 100;
-/** A queue that keeps only its newest failures gets new ones without another count. */
+/**
+ * The time after which a queue is read again in any case. If it keeps only its newest failures, new ones do not change
+ * its count.
+ */
 const MAX_AGE_MS = 60_000;
 
 export interface CommonCause {
-  /** Absent if no job has recorded an error. */
+  /** The most common cause. It is absent if no job has recorded an error. */
   readonly cause?: JobCause;
   /** The number of jobs that were read. */
   readonly sampled: number;
@@ -26,7 +32,10 @@ export class JobErrors {
     private readonly changed: () => void,
   ) {}
 
-  /** An error that cannot be read is left out. The page of the jobs reports why. */
+  /**
+   * Reads the failed jobs of the queues that are due. A queue that cannot be read is left out, and its Jobs page says
+   * why.
+   */
   update({ groups, takenAt }: LagSnapshot, signal: AbortSignal): void {
     for (const { sample } of groups.filter((group) => countFailedJobs(group.sample)).slice(0, MAX_QUEUES)) {
       const [queue, failed] = [sample.id, countFailedJobs(sample)];

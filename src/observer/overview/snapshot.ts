@@ -11,16 +11,16 @@ import type { EndedTrouble } from "../../features/trouble/ended";
 import type { CommonCause } from "./job-errors";
 
 export interface OverviewSnapshot {
-  /** In the order of the profile. */
+  /** The connections, in the order of the profile. */
   readonly connections: readonly ConnectionOverview[];
-  /** True: no further read is planned. */
+  /** True if no further read is planned. */
   readonly isPaused: boolean;
 }
 
 /** What the monitors know of one connection. A part is absent if the system or the page does not have it. */
 export interface ConnectionOverview {
   readonly connection: Connection;
-  /** False: only its health is read, which also connects again. */
+  /** True if the connection is open. Otherwise only its health is read, which also connects again. */
   readonly isOpen: boolean;
   readonly health?: Reading<HealthSnapshot>;
   readonly metrics?: Reading<MetricsSnapshot>;
@@ -47,11 +47,11 @@ export interface RecentTrouble {
   readonly watchedSince: number;
 }
 
-/** Empty while the first read is under way. */
+/** The latest result of one monitor. It is empty while the first read is under way. */
 export interface Reading<S> {
   readonly snapshot?: S;
   readonly failure?: Failure;
-  /** True: it is not read, because that would leave a trace that the user has not allowed. */
+  /** True if nothing is read, because that would leave a trace that the user has not allowed. */
   readonly needsConsent?: boolean;
 }
 

@@ -9,16 +9,19 @@ import { TABLE_FORMATS } from "../../decoders/file-kind";
 import { explainUnfinishedJob, parsePartitionFolder } from "../../decoders/tables/directory/conventions";
 import { skipReason } from "../../decoders/tables/directory/files";
 
-/** The subdirectories that are listed, newest first. A directory's own time says nothing about deeper files. */
+/**
+ * The most subdirectories that a survey lists, the newest first. A directory's own time says nothing about deeper
+ * files.
+ */
 export const MAX_SURVEYED = 16;
 
 export interface DirectorySurvey {
-  /** True: it has data files, directly or in partitions. */
+  /** True if the directory has data files, directly or in partitions. */
   readonly hasData: boolean;
   /** The format's title, if the names of the data files agree on one. */
   readonly format?: string;
   readonly partitions?: Partitions;
-  /** `isLowerBound`: a subdirectory that was not listed may have newer files. */
+  /** The time of the last write. It is a lower bound if a subdirectory that was not listed may have newer files. */
   readonly written?: { readonly at: number; readonly isLowerBound: boolean };
   /** The sentences about unfinished jobs, by the child that they are in; "" is the directory itself. */
   readonly unfinished: ReadonlyMap<string, Text>;
@@ -27,7 +30,7 @@ export interface DirectorySurvey {
 /** The folders such as `day=2026-12-31` directly in a directory. */
 export interface Partitions {
   readonly count: number;
-  /** Their column, followed by those of the levels below. */
+  /** The partition column of these folders, followed by those of the levels below. */
   readonly columns: readonly string[];
   readonly first?: string;
   readonly last?: string;
@@ -41,13 +44,16 @@ interface Folder {
 const isPartition = (name: string): boolean => name.indexOf("=") > 0;
 const FORMAT_TITLES = new Map(TABLE_FORMATS.flatMap(({ endings, title }) => endings.map((one) => [one, title])));
 
-/** The ending may be followed by that of a compression. */
+/** Returns the title of the format that a file's ending names. The ending of a compression may follow it. */
 function findFormat(name: string): string | undefined {
   const [, before = "", last = ""] = /(?:\.(\w+))?\.(\w+)$/.exec(name.toLowerCase()) ?? [];
   return FORMAT_TITLES.get(last) ?? FORMAT_TITLES.get(before);
 }
 
-/** @param entries all children of the directory */
+/**
+ * Finds a directory's format, partitions, last write and unfinished jobs.
+ * @param entries All children of the directory.
+ */
 export async function surveyDirectory(
   source: Pick<DiskUsageSource, "list">,
   directory: Address,
@@ -96,7 +102,9 @@ class SurveyWalk {
     }
   }
 
-  /** The newest folder. Until a file is found, the deepest comes first, so that all levels of partitions are seen. */
+  /**
+   * Takes the newest folder. Until a file is found, the deepest comes first, so that all levels of partitions are seen.
+   */
   takeFolder(): Folder | undefined {
     const { waiting, newestFile } = this;
     if (waiting.length === 0) return undefined;

@@ -31,14 +31,17 @@ export interface PagePart<T> {
 }
 
 export interface HistogramState extends PagePart<Histogram> {
-  /** "unasked": it waits for a request, as in production · "reading": the snapshot, if any, is of the previous scope */
+  /**
+   * The histogram is "unasked" while it waits for a request, as in production. While it is "reading", any snapshot
+   * belongs to the previous scope.
+   */
   readonly status: "unasked" | "reading" | "read";
 }
 
 export interface PageState {
-  /** False: the page is read only on request, so it has to say how old it is. */
+  /** True if the page polls. Otherwise it is read only on request, and has to say how old it is. */
   readonly isFollowing: boolean;
-  /** `rate` is in items per second. */
+  /** The facts of the heading, with the `rate` of writes in items per second. */
   readonly summary: PagePart<PageSummary & { readonly rate?: number }>;
   readonly consumers: PagePart<TopicReaders>;
   readonly histogram?: HistogramState;
@@ -60,9 +63,12 @@ export interface PageReadingParts {
 
 type Timed<T> = NonNullable<PagePart<T>["snapshot"]>;
 
-/** It polls only while its connection is open, so a restored page connects to nothing. */
+/**
+ * Reads the facts, histogram and tabs of one page. It polls only while its connection is open, so a restored page
+ * connects to nothing.
+ */
 export class PageReading {
-  /** Undefined while the page is hidden. */
+  /** The ID of the selected tab, or undefined while the page is hidden. */
   private tab: string | undefined;
   /** Whether the first groups in sight have had a read of their own. Later ones wait for the next poll. */
   private hasReadMembers = false;
@@ -70,7 +76,10 @@ export class PageReading {
   private lag: Subscription<LagSnapshot> | undefined;
   private scope: HistogramScope | undefined;
   private histogram: Subscription<Timed<Histogram>> | undefined;
-  /** It stays on screen until the next scope has been read, so that the chart keeps its place and the focus. */
+  /**
+   * The histogram of the previous scope. It stays on screen until the next scope has been read, so that the chart keeps
+   * its place and the focus.
+   */
   private previousHistogram: Timed<Histogram> | undefined;
   private isHistogramRequested = false;
   private readonly tabs = new Map<string, Subscription<Timed<{ readonly content: TabContent | undefined }>>>();
@@ -98,7 +107,7 @@ export class PageReading {
     };
   }
 
-  /** @param tab undefined: the page is hidden, and nothing is read for it */
+  /** Selects the tab to read. Pass undefined when the page is hidden, so that nothing is read for it. */
   show(tab: string | undefined): void {
     const before = this.tab;
     this.tab = tab;
@@ -112,7 +121,7 @@ export class PageReading {
     this.update();
   }
 
-  /** @param scope undefined: the search has no histogram */
+  /** Sets the scope of the histogram. Pass undefined if the search has no histogram. */
   setScope(scope: HistogramScope | undefined): void {
     if (!this.parts.offer.hasHistogram || same(scope, this.scope)) return;
     this.scope = scope;
@@ -130,7 +139,10 @@ export class PageReading {
     this.parts.changed();
   }
 
-  /** Members and record times cost further requests, so they are read only for visible groups. */
+  /**
+   * Passes the visible groups to the lag monitor. Members and record times cost further requests, so they are read only
+   * for visible groups.
+   */
   setVisibleRows(ids: readonly string[]): void {
     if (this.tab !== CONSUMERS_TAB) return;
     this.lag?.setVisibleRows(ids);
@@ -219,7 +231,7 @@ export class PageReading {
       );
   }
 
-  /** Reads once, and polls when it is resumed. */
+  /** Starts a paused subscription, which reads once now and polls when it is resumed. */
   private start<T>(read: (signal: AbortSignal) => Promise<T>): Subscription<Timed<T>> {
     const { clock } = this;
     const monitor = new Monitor<Timed<T>>({

@@ -9,13 +9,13 @@ export interface HitParts {
   readonly key: Decoded;
   readonly value: Decoded;
   readonly headers: readonly (readonly [name: string, value: Decoded])[];
-  /** set if the value is text that begins like JSON, but is not valid */
+  /** The syntax error, if the value is text that begins like JSON but is not valid. */
   readonly jsonError?: Text;
 }
 
 const parts = new WeakMap<SearchedItem, HitParts>();
 
-/** Undefined until `readParts` has resolved for the hit. */
+/** Returns the cached content of a hit, or undefined until `readParts` has resolved for it. */
 export const getParts = ({ item }: SearchHit): HitParts | undefined => parts.get(item);
 
 export async function readParts(item: SearchedItem): Promise<HitParts> {

@@ -16,7 +16,7 @@ export function profilePlaces(observer: Observer, profile: string) {
   return { searchable, connections, named, usual: named.length ? named : connections };
 }
 
-/** An address itself, or the default places of a profile. */
+/** Lists the places to search at an address: the address itself, or the default places if it is that of a profile. */
 export function listPlaces(observer: Observer, address: Address): readonly Address[] {
   const places = address.connection ? [address] : profilePlaces(observer, address.profile).usual;
   if (places.length) return places;

@@ -96,10 +96,10 @@ export function checkRangeOfRecord(
     });
 }
 
-/** Times before 1973 in milliseconds are today's in seconds. */
+/** The earliest plausible time in milliseconds, which is in 1973. A smaller number was probably meant as seconds. */
 const MIN_PLAUSIBLE_TIME = 1e11;
 
-/** For a result without matches: says if its range cannot have any. */
+/** Explains a result without matches, if its range is empty or implausibly early. */
 export function explainEmptyRange({ from, to }: Range): Text | undefined {
   if (!to || "group" in to) return undefined;
   const isEmpty =

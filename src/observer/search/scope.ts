@@ -26,7 +26,10 @@ export function findKey(observer: Observer, address: Address): Address | undefin
   return names?.levels === "keys" ? names.read(address)?.address : undefined;
 }
 
-/** Like `find`, but rejects only if the server does not respond. The operation that follows reports any other failure. */
+/**
+ * Works like `find`, but rejects only if the server does not respond. The operation that follows reports any other
+ * failure.
+ */
 export const tryFind = (observer: Observer, address: Address, signal: AbortSignal): Promise<Node | undefined> =>
   observer.find(address, signal).catch((error: unknown) => {
     if (signal.aborted || !isFailure(error) || isUnanswered(error) || error.code === "authentication") throw error;
@@ -34,8 +37,9 @@ export const tryFind = (observer: Observer, address: Address, signal: AbortSigna
   });
 
 /**
- * Asks the server only about an address that has more than one reading.
- * @param isAgent true: no entry is looked up, since its existence would confirm a guess of a masked member
+ * Decides whether an address is an exact name, a prefix or a pattern. It asks the server only if the address is
+ * ambiguous.
+ * @param isAgent True to look up no entry, since its existence would confirm a guess of a masked member.
  */
 export async function resolveScope(
   observer: Observer,
@@ -50,7 +54,10 @@ export async function resolveScope(
   return key ? resolveKey(address, key.path.filter(Boolean).length - 1, exists) : { address };
 }
 
-/** @param depth the number of segments before the key */
+/**
+ * Resolves the address of a key.
+ * @param depth The number of segments before the key.
+ */
 async function resolveKey(address: Address, depth: number, exists: Exists): Promise<Scope> {
   const top = { ...address, path: address.path.slice(0, depth), part: undefined };
   const segments = address.path.slice(depth);
@@ -78,7 +85,7 @@ async function resolveKey(address: Address, depth: number, exists: Exists): Prom
 
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", a: "\x07", b: "\b" };
 
-/** A name as redis-cli prints it: `"\xac\xed\x00\x05"`. */
+/** Parses a name as redis-cli prints it, such as `"\xac\xed\x00\x05"`. */
 const unquote = (name: string): string =>
   name
     .replace(/^"(.*)"$/s, "$1")

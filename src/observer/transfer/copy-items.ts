@@ -12,8 +12,8 @@ import { planImport } from "./plan-import";
 import { withTemporaryFolder } from "./temporary-folder";
 
 /**
- * Lends a planner that exports a selection and plans its import. The plan and its `rest` read a temporary file, so `use`
- * must not end while they can still be applied.
+ * Calls `use` with a planner that exports a selection and plans its import. The plan and its `rest` read a temporary
+ * file, so `use` must not end while they can still be applied.
  */
 export function withCopyPlan<T>(
   observer: Observer,
@@ -32,7 +32,7 @@ export function withCopyPlan<T>(
   );
 }
 
-/** Lends a task that exports a selection to a private file, which is removed when `use` ends. */
+/** Calls `use` with a task that exports a selection to a private file. The file is removed when `use` ends. */
 export function withTemporaryExport<T>(
   observer: Observer,
   selection: Selection,

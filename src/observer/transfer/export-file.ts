@@ -24,7 +24,10 @@ export async function exportToFile(
   return writePrivateFile(path, (write) => exportItems(observer, selection, { write, progress }, signal), unwritable);
 }
 
-/** The file appears only when `fill` has resolved and all is on disk. @param unwritable throws for an error of the file */
+/**
+ * Writes a file that only the user can read. It appears only when `fill` has resolved and everything is on disk.
+ * @param unwritable Throws the caller's failure for an error of the file system.
+ */
 export async function writePrivateFile<T>(
   path: string,
   fill: (write: ExportOutput["write"]) => Promise<T>,

@@ -11,7 +11,7 @@ import { inEnglish, plural, type Text, text } from "../../core/text";
 import type { Observer } from "../observer";
 import { buildHeader, buildTrailer, STOPPED_TRAILER } from "./envelope";
 
-/** Items of one connection. */
+/** The items to export, which all belong to one connection. */
 export interface Selection extends ExportRequest {
   readonly places: readonly [Address, ...Address[]];
   /** If set, the items are all matches of this search in `places`. */
@@ -19,12 +19,12 @@ export interface Selection extends ExportRequest {
     SearchRequest,
     "filter" | "from" | "to" | "partitions" | "keys" | "format" | "statement" | "values" | "table"
   >;
-  /** true: the user has accepted what `findTrace` says */
+  /** True if the user has accepted the trace that `findTrace` describes. */
   readonly allowTrace?: boolean;
 }
 
 export interface ExportOutput {
-  /** Resolves when it can take more. */
+  /** Writes bytes, and resolves when the output can take more. */
   write(bytes: Uint8Array): Promise<void>;
   readonly progress?: (step: EditStep) => void;
 }
@@ -96,7 +96,7 @@ export async function writeExport(
 
 export type HitSearch = NonNullable<Selection["search"]> & Pick<SearchRequest, "allowTrace" | "keyTable" | "entries">;
 
-/** @param gaps gets those of the search */
+/** Yields all hits of a search in batches, and appends the search's gaps to `gaps`. */
 export async function* findHits(
   observer: Observer,
   places: readonly Address[],

@@ -13,13 +13,13 @@ const CHUNK_BYTES = 256 * 1024;
 const UTF16: Readonly<Record<string, string>> = { fffe: "utf-16le", feff: "utf-16be" };
 
 export interface ImportFileOptions {
-  /** for messages; default: that of the file */
+  /** The name that messages use. The default is the file's name. */
   readonly name?: string;
-  /** Gets the part of the file that a pass has read, from 0 to 1. */
+  /** Receives the share of the file that a pass has read, from 0 to 1. */
   readonly onRead?: (fraction: number) => void;
 }
 
-/** Reads a file once for its checksums and its ends. Nothing stays open. */
+/** Reads a file once, for its checksums and its first and last line. The file does not stay open. */
 export async function openImportFile(
   path: string,
   signal: AbortSignal,
@@ -65,7 +65,7 @@ class CheckedFile {
     private readonly name: string,
   ) {}
 
-  /** Covers the whole file once the first pass has ended. */
+  /** The checksum of the chunks read so far, which covers the whole file once the first pass has ended. */
   get checksum(): number {
     return crc32(this.checksums.join());
   }

@@ -1,7 +1,7 @@
 import type { ImportFormat } from "../../core/contract/transfer";
 import { type Text, text } from "../../core/text";
 
-/** Each completes the sentence "The file is read as …". */
+/** The titles of the formats. Each completes the sentence "The file is read as …". */
 export const FORMAT_TITLES: Readonly<Record<ImportFormat, Text>> = {
   export: text("the lines of an export"),
   commands: text("commands for redis-cli"),

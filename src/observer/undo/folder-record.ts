@@ -14,12 +14,15 @@ import { openImportFile } from "../transfer/import-file";
 import type { EditHead, EditRecord } from "./edit-record";
 
 export const HEAD_FILE = "edit.json";
-/** An ordinary export, which can also be imported by hand. */
+/** The file with the saved items. It is an ordinary export, which can also be imported by hand. */
 const ITEMS_FILE = "items.jsonl";
-/** Each line has the changes of one `note`, as an array. */
+/** The file with the noted changes. Each line has the changes of one `note`, as an array. */
 const CHANGES_FILE = "changes.jsonl";
 
-/** A copy is read to its end even if the edit is canceled meanwhile, which the edit notices by itself. */
+/**
+ * A signal that never aborts. A copy is read to its end even if the edit is canceled meanwhile, which the edit notices
+ * by itself.
+ */
 const NEVER = new AbortController().signal;
 
 /** A record in a private folder of its own, which appears at the first write. */
@@ -28,7 +31,10 @@ export class FolderRecord implements EditRecord {
   private written = 0;
   private created: Promise<void> | undefined;
 
-  /** @param maxBytes undefined for a folder that exists, to which an undo adds only a few notes */
+  /**
+   * @param maxBytes The size limit of a new copy. Omit it for an existing folder, to which an undo adds only a few
+   *   notes.
+   */
   constructor(
     readonly folder: string,
     public head: EditHead,

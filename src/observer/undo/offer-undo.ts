@@ -24,13 +24,14 @@ export interface UndoHost {
 /** The plans among which the user chooses. Their `apply` takes care of the copy. */
 export interface OfferedEdit {
   readonly plan: EditPlan;
-  /** In production, the same edit with a copy of its values. */
+  /** The same edit with a copy of its values. Only a production profile offers this choice. */
   readonly withUndo?: EditPlan;
 }
 
 /**
- * @param size "cell" if the edit only notes one small value. Where that must not be written to disk, it stays in memory,
- * like a copy without values.
+ * Decides whether an edit keeps its copy on disk, in memory or not at all.
+ * @param size Pass "cell" if the edit notes only one small value. If that may not be written to disk, it stays in
+ *   memory, like a copy without values.
  */
 export function offerUndo(host: UndoHost, at: Address, plan: EditPlan, size: "cell" | "any" = "any"): OfferedEdit {
   const { undo } = plan;
@@ -83,7 +84,10 @@ function keepCopy(host: UndoHost, at: Address, plan: EditPlan, begin: (head: Edi
   };
 }
 
-/** A failure to tidy up must not hide what was written. */
+/**
+ * Completes the record, prunes older copies, and adds `undo` to the outcome. A failure to tidy up must not hide what
+ * was written.
+ */
 async function finishRecord(
   { observer, store, say }: UndoHost,
   record: EditRecord,
@@ -108,10 +112,10 @@ async function finishRecord(
 /** Remembers what an edit has done with its copy, since a system may wrap or only count a failure. */
 class WatchedCopy implements UndoCopy {
   hasChanges = false;
-  /** Set if the copy failed before any change was noted, so that nothing has been changed. */
+  /** The copy's failure, if it came before any change was noted. Nothing has then been changed. */
   failure: CopyFailure | undefined;
 
-  /** @param mayHaveValues false if the plan has announced none, so that the user was not asked about them */
+  /** @param mayHaveValues False if the plan announced no copy of values, so the user has not agreed to one. */
   constructor(
     private readonly record: EditRecord,
     private readonly mayHaveValues: boolean,

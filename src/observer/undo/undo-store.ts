@@ -9,7 +9,10 @@ import { FolderRecord, HEAD_FILE, removeFolder } from "./folder-record";
 /** How long a copy is kept, in milliseconds. */
 export const MAX_COPY_AGE = 24 * 3_600_000;
 
-/** The time of the edit, the digest of its workspace, and a UUID. A damaged copy thus expires like any other. */
+/**
+ * Matches the name of a copy's folder: the time of the edit, the digest of its workspace, and a UUID. The time is in
+ * the name so that a damaged copy expires like any other.
+ */
 const FOLDER_NAME = /^(\d{1,15})-([\da-f]{16})-[\da-f-]{36}$/;
 
 interface CopyFolder {
@@ -24,7 +27,7 @@ export class UndoStore {
   /** The sizes of this window's finished copies, since each of many edits in a row would measure all earlier ones. */
   private readonly sizes = new Map<string, number>();
 
-  /** @param readMaxBytes gives the limit of all copies together; 0 turns them off */
+  /** @param readMaxBytes Returns the size limit of all copies together. A limit of 0 turns them off. */
   constructor(
     private readonly root: string,
     workspaceId: string,
@@ -33,7 +36,7 @@ export class UndoStore {
     this.workspace = hash("sha256", workspaceId).slice(0, 16);
   }
 
-  /** Writes nothing until the edit does. */
+  /** Creates the record of a new edit. Nothing is written until the edit saves or notes something. */
   begin(head: EditHead): FolderRecord {
     const folder = join(this.root, `${head.editedAt}-${this.workspace}-${randomUUID()}`);
     return new FolderRecord(folder, head, this.readMaxBytes());
@@ -59,9 +62,9 @@ export class UndoStore {
   }
 
   /**
-   * Deletes the copies that have expired, and then the oldest until the others fit the limit.
-   * @param kept the copy of an edit that has just ended
-   * @returns the number of copies that were deleted for their size
+   * Deletes the copies that have expired, and then the oldest until the others fit the limit. Returns how many were
+   * deleted to make room.
+   * @param kept The copy of an edit that has just ended, which is never deleted.
    */
   async prune(kept?: FolderRecord): Promise<number> {
     const maxBytes = this.readMaxBytes();
@@ -86,7 +89,7 @@ export class UndoStore {
     for (const { path } of await this.listFolders()) await removeFolder(path);
   }
 
-  /** The newest first. */
+  /** Lists the folders of all copies, the newest first. */
   private async listFolders(): Promise<readonly CopyFolder[]> {
     const paths = (await readdir(this.root).catch(() => [])).map((name) => join(this.root, name));
     return paths
@@ -98,7 +101,7 @@ export class UndoStore {
   }
 }
 
-/** Another window may delete the folder meanwhile. */
+/** Adds up the sizes of a folder's files. Missing ones count as 0, since another window may be deleting the folder. */
 async function measureFolder(folder: string): Promise<number> {
   let bytes = 0;
   for (const name of await readdir(folder).catch(() => []))

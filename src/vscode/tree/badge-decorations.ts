@@ -2,10 +2,10 @@
 import { Disposable, EventEmitter, FileDecoration, l10n, ThemeIcon, type TreeItem, Uri, window } from "vscode";
 import type { Badge, Badges } from "./badges";
 
-/** Not the scheme of documents, whose tabs would get the badge too. */
+/** The scheme of the rows' URIs. It differs from that of documents, whose tabs would otherwise get the badge too. */
 const SCHEME = "cluster-row";
 
-/** VS Code may compare paths without case. */
+/** Builds the URI of a row. Its ID is in hex, since VS Code may ignore the case of paths. */
 const toRowUri = (id: string): Uri => Uri.from({ scheme: SCHEME, path: `/${Buffer.from(id).toString("hex")}` });
 
 export function registerBadges(badges: Badges): Disposable {

@@ -9,7 +9,7 @@ const MIN_BUSY_CHANGES = 3;
 export type Badge = "added" | "changed";
 
 interface BadgeState {
-  /** Absent while the row is busy. */
+  /** The badge to show. It is absent while the row is busy. */
   readonly badge?: Badge;
   readonly until: number;
   readonly changes: number;
@@ -29,8 +29,8 @@ export class Badges {
   }
 
   /**
-   * A new row counts as new for its whole time, even if it changes meanwhile.
-   * @param hidesIfBusy true for rows that sum up others, such as a topic, on which the badge would never go away
+   * Gives rows a badge. An added row keeps that badge for its whole time, even if it changes meanwhile.
+   * @param hidesIfBusy True for rows that sum up others, such as a topic, on which the badge would never go away.
    */
   set(ids: readonly string[], wanted: Badge, hidesIfBusy = false): void {
     const different: string[] = [];

@@ -28,7 +28,7 @@ const PAGE_COMMANDS: Record<NodePage, string> = {
   serverTab: SHOW_SERVER,
 };
 
-/** VS Code expands a clicked row only if it has no command. */
+/** Returns the command for a click on a row. VS Code expands a clicked row only if it has no command. */
 export function buildClick(row: NodeRow): Command | undefined {
   const { node } = row;
   const title = l10n.t("Open");
@@ -39,7 +39,10 @@ export function buildClick(row: NodeRow): Command | undefined {
   return { command: "vscode.open", title, arguments: [toUri(node.address)] };
 }
 
-/** The focus stays in the tree, so that keys such as Ctrl+C still apply to the clicked row. */
+/**
+ * Returns the command that opens a node's page, if it has one. The focus stays in the tree, so that keys such as Ctrl+C
+ * still apply to the clicked row.
+ */
 export function buildPageCommand({ address, opens, collectionType }: Node): Command | undefined {
   const form: FormChoice[] = collectionType ? [{ clicked: collectionType }] : [];
   const options = [PRESERVE_FOCUS, PREVIEW, ...form];

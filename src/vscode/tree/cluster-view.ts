@@ -30,7 +30,7 @@ export const viewAt = (views: readonly ClusterView[], address: Address, observer
 export class ClusterView implements Disposable {
   readonly tree: ClusterTree;
   readonly view: TreeView<Row>;
-  /** its own view and the single tree; a setting decides which of them is shown */
+  /** The views with this system's rows: its own and the single tree. A setting decides which of them is shown. */
   private readonly hosts: Host[] = [];
   private readonly subscriptions: Disposable[];
   private selections: { readonly previous: readonly Row[]; readonly last: readonly Row[] } = { previous: [], last: [] };
@@ -113,7 +113,7 @@ export class ClusterView implements Disposable {
     return this.host.selection.filter(this.owns);
   }
 
-  /** the selection before its last change */
+  /** The selection before its last change. */
   get previousSelection(): readonly Row[] {
     return this.selections.previous;
   }

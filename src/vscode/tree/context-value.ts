@@ -2,7 +2,10 @@
 // VS Code chooses the entries of a tree's menu by it, and pages choose theirs in the same way.
 import { CONNECTION_KIND, type Connection, type NodeTraits } from "../../core/contract/system";
 
-/** @param marks the words that monitors add, such as `lag:watched` */
+/**
+ * Builds the `contextValue` of a node's row.
+ * @param marks The words that monitors add, such as `lag:watched`.
+ */
 export function buildContextValue(node: NodeTraits, { profile }: Pick<Connection, "profile">, marks = ""): string {
   return [
     "node",
@@ -27,7 +30,7 @@ export const ANY_NODE = "node";
 
 /** Selects rows by their `contextValue`. */
 export interface RowFilter {
-  /** Each is a `Node.kind`, `CONNECTION_KIND` or `ANY_NODE`. The default is `ANY_NODE`. */
+  /** The kinds of rows to select. Each is a `Node.kind`, `CONNECTION_KIND` or `ANY_NODE`. The default is `ANY_NODE`. */
   readonly on?: readonly string[];
   /** A row must have all of these words. */
   readonly has?: readonly string[];

@@ -2,7 +2,7 @@ import type { TreeDataProvider } from "vscode";
 import { Listeners } from "../../core/collections/listeners";
 import { type Clock, systemClock } from "../../core/deadline";
 
-/** Long enough for a view's first rows to be sent. VS Code itself delays repeated refreshes by as much. */
+/** The time that a view's first rows get to reach the window. VS Code itself delays repeated refreshes by as much. */
 export const FIRST_LOAD_MS = 200;
 
 /**

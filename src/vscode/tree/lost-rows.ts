@@ -1,7 +1,7 @@
 // While VS Code reloads a part of a tree, it still shows the rows but passes `undefined` for them to the commands of
 // their menus. A command would take that for a call from the palette, and act on the selection or the active editor.
 
-/** `contributes.menus` of package.json */
+/** The value of `contributes.menus` in package.json. */
 export type Menus = Readonly<
   Record<string, readonly { readonly command?: string; readonly submenu?: string; readonly group?: string }[]>
 >;

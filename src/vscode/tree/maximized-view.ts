@@ -21,7 +21,7 @@ export class MaximizedView {
     return this.current;
   }
 
-  /** Undefined shows all views again. */
+  /** Maximizes the view of a system. Pass undefined to show all views again. */
   async set(system: string | undefined): Promise<void> {
     if (system === this.current) return;
     this.current = system;

@@ -1,10 +1,12 @@
 import type { Clock } from "../../core/deadline";
 
-/** Milliseconds for which a command waits for its rows. A repaint takes a fraction of that, and a reload may take longer. */
+/**
+ * The longest time that a command waits for its rows. A repaint takes a fraction of that, and a reload may take longer.
+ */
 export const MAX_WAIT_MS = 3_000;
 const ATTEMPT_INTERVAL_MS = 50;
 
-/** The part of a `TreeView` that is needed. */
+/** The members of a `TreeView` that `MenuRows` uses. */
 interface SelectionView {
   readonly selection: readonly unknown[];
   onDidChangeSelection(listener: () => void): { dispose(): void };
@@ -17,10 +19,10 @@ interface SelectionView {
 export class MenuRows {
   private readonly views = new Set<SelectionView>();
   private selectionChanges = 0;
-  /** true: changes of the selection are not the user's */
+  /** True while this class toggles a row, so that changes of the selection are not the user's. */
   isToggling = false;
 
-  /** @param toggle toggles the selection of the focused row, in the list that had the focus last */
+  /** @param toggle Toggles the selection of the focused row, in the list that had the focus last. */
   constructor(
     private readonly clock: Clock,
     private readonly toggle: () => PromiseLike<unknown>,
@@ -33,8 +35,9 @@ export class MenuRows {
   }
 
   /**
-   * The arguments of the menu's command. Undefined if a row is gone or still loading, or the user has selected another.
-   * @param selected the command's second argument, which VS Code passes if the menu is that of several rows
+   * Recovers the arguments of the menu's command. Returns undefined if a row is gone or still loading, or if the user
+   * has selected another.
+   * @param selected The command's second argument, which VS Code passes if the menu is that of several rows.
    */
   async find(selected?: readonly unknown[]): Promise<readonly unknown[] | undefined> {
     const end = this.clock.now() + MAX_WAIT_MS;

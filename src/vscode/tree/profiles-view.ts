@@ -105,7 +105,10 @@ export class ProfilesView implements TreeDataProvider<ViewRow>, Disposable {
     return view?.overlay.of(toNode({ type: "connection", connection }));
   }
 
-  /** Overlays change at every poll, but rarely for a connection. */
+  /**
+   * Repaints only if the overlay of a connection has changed. Overlays change at every poll, but rarely for a
+   * connection.
+   */
   private repaint(): void {
     const extras = this.services.observer.connections().map((connection) => this.findExtra(connection));
     if (same(extras, this.shownExtras)) return;

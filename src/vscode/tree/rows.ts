@@ -36,11 +36,11 @@ export type Note =
   | { readonly kind: "failure"; readonly failure: Failure }
   | { readonly kind: "full"; readonly shown: number; readonly left?: number }
   | { readonly kind: "stopped" }
-  /** `age`: milliseconds since the rows were read */
+  /** The rows may be outdated. `age` is the milliseconds since they were read. */
   | { readonly kind: "stale"; readonly age: number }
   | { readonly kind: "empty"; readonly filter?: string };
 
-/** False for the rows of profiles, which the single tree has too. */
+/** Whether a row belongs to a system's tree. The single tree also has rows for profiles and pages. */
 export const isRow = (row: { readonly type: string }): row is Row => ["connection", "node", "note"].includes(row.type);
 
 export const isParent = (row: Row): row is ParentRow => row.type !== "note";
@@ -53,7 +53,7 @@ export const isFolder = ({ expandable, readable, opens }: Node): boolean =>
 export const isWithin = (row: Row, top: Row): boolean =>
   row === top || (row.type !== "connection" && isWithin(row.parent, top));
 
-/** What an overlay sees of a row. */
+/** Returns a row's node for an overlay, and makes one up for a connection. */
 export function toNode(row: ParentRow): Node {
   if (row.type === "node") return row.node;
   const address = connectionAddress(row.connection);
@@ -72,7 +72,7 @@ export function nameOfRow(row: Row): string | undefined {
   return row.type === "node" ? (row.node.name ?? row.node.label) : row.connection.name;
 }
 
-/** Unique in a view and the same after a reload. */
+/** Returns an ID that is unique in a view and the same after a reload. */
 export function rowId(row: Row): string {
   const id = formatAddress(addressOfRow(row));
   return row.type === "note" ? `${id}#${row.note.kind}` : id;
@@ -81,7 +81,10 @@ export function rowId(row: Row): string {
 /** The ID of a node's place in its level, which a folder shares with a row that it is joined to. */
 export const getPlaceId = ({ joinedFolder, address }: Node): string => formatAddress(joinedFolder ?? address);
 
-/** A newer node for a row, which was read outside the row's level and so lacks the label of a joined folder. */
+/**
+ * Carries a row's joined folder and label over to a newer node, which lacks them because it was read outside the row's
+ * level.
+ */
 export function keepJoined({ node: { joinedFolder, label, name } }: NodeRow, newer: Node): Node {
   if (!joinedFolder) return newer;
   const { name: _unjoined, ...rest } = newer;
@@ -97,25 +100,25 @@ export function connectionOf(row: Row): Connection {
  * they are, and only rows that look different are repainted.
  */
 export interface Overlay {
-  /** undefined if there is nothing to add */
+  /** Returns what to add to a node's row, or undefined if there is nothing. */
   of(node: Node): Extra | undefined;
-  /** facts for the top of the tooltip */
+  /** Returns the facts for the top of the tooltip. */
   facts(node: Node): readonly Fact[];
   /** Receives the expanded rows while the view is visible: only what is below them needs updates. */
   seen(unfolded: readonly Node[]): void;
-  /** A number for the view's icon; undefined: none, or not known. */
+  /** Returns the number for the view's icon, or undefined if there is none or it is unknown. */
   badge(): { readonly value: number; readonly tooltip: string } | undefined;
-  /** Returns a function that removes the listener. */
+  /** Adds a listener for changes of the overlay, and returns a function that removes it. */
   onDidChange(listener: () => void): () => void;
 }
 
 export interface Extra {
-  /** before the node's own detail */
+  /** The texts that come before the node's own detail. */
   readonly detail?: readonly Text[];
-  /** True: the node's own detail would only repeat it. */
+  /** True to hide the node's own detail, which would only repeat `detail`. */
   readonly replacesDetail?: boolean;
   readonly icon?: string;
   readonly tone?: Tone;
-  /** words for the `when` clauses of menus */
+  /** The words for the `when` clauses of menus. */
   readonly marks?: string;
 }

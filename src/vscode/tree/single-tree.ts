@@ -127,8 +127,8 @@ export class SingleTree implements TreeDataProvider<AnyRow>, Disposable {
   }
 
   /**
-   * After a change of the profiles, each system's tree asks for this. VS Code would delay all but the first of these
-   * repaints, and lose a row that is being revealed by then.
+   * Repaints the whole tree once, although each system's tree asks for that after a change of the profiles. VS Code
+   * would delay all but the first repaint, and lose a row that is being revealed by then.
    */
   private repaintAll(): void {
     if (this.isRepaintDue) return;
@@ -145,7 +145,9 @@ export class SingleTree implements TreeDataProvider<AnyRow>, Disposable {
     if (rows?.length !== 0) this.changed.fire(rows);
   }
 
-  /** The activity bar adds up the badges of hidden views, too. */
+  /**
+   * Sets the badge only while this tree is the layout, since the activity bar adds up the badges of hidden views too.
+   */
   private updateBadge(): void {
     const badge = settings.singleTree() ? combinedBadge(this.views.map(({ overlay }) => overlay)) : undefined;
     if (!same(badge, this.pane.badge)) this.pane.badge = badge;

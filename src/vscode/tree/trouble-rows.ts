@@ -36,20 +36,23 @@ export class TroubleRows implements Disposable {
   private board?: TroubleBoard;
   private isLoading = false;
   private readonly rows = new Map<string, readonly TroubleRow[]>();
-  /** By the ID of their profile. A row stays, so that a connection that comes and goes does not move the others. */
+  /**
+   * The Overview rows, by the ID of their profile. A row stays, so that a connection that comes and goes does not move
+   * the others.
+   */
   private readonly overviews = new Map<string, OverviewRow>();
-  /** the IDs of the expanded profiles in each view */
+  /** The IDs of the expanded profiles in each view. */
   private readonly expanded = new Map<{ readonly visible: boolean }, Set<string>>();
   /** The IDs of the profiles whose rows the user has collapsed. */
   private readonly collapsed = new Set<string>();
   /** The connections that have been opened once. After a failure or “Disconnect”, only the user opens them again. */
   private readonly opened = new WeakSet<Connection>();
   private readonly listeners = new Listeners<[rows: SummaryRow[] | undefined]>();
-  /** Gets the rows that look different, or undefined if some have come or gone. */
+  /** Adds a listener, which gets the rows that look different, or undefined if some have come or gone. */
   readonly onDidChange = this.listeners.add;
   private readonly subscriptions: Disposable[];
 
-  /** @param loadFeatures loads the monitors with their overlays, which put the count on the activity icon */
+  /** @param loadFeatures Loads the monitors with their overlays, which put the count on the activity icon. */
   constructor(
     private readonly services: TreeServices,
     private readonly systemViews: readonly ClusterView[],
@@ -190,7 +193,7 @@ export class TroubleRows implements Disposable {
 
 const mayPoll = ({ production }: Profile): boolean => settings.followsServer(production ?? false);
 
-/** More gaps than these are left to the panel. */
+/** The most gaps that a tooltip lists. The panel has the rest. */
 const MAX_GAPS = 5;
 
 export function buildTroubleItem({ topic, level, words, gaps, target }: TroubleSummary): TreeItem {

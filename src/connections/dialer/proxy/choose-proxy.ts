@@ -7,7 +7,10 @@ const PAC_SCHEMES = new Map([
   ["SOCKS4", "socks4"],
 ]);
 
-/** The URL for a result such as `PROXY a:3128; DIRECT`. As in VS Code, only the first known entry counts. */
+/**
+ * Returns the proxy's URL for a PAC result such as `PROXY a:3128; DIRECT`. As in VS Code, only the first known entry
+ * counts.
+ */
 export function proxyFromPac(result: string | undefined): string | undefined {
   for (const entry of result?.split(";") ?? []) {
     const [type = "", address] = entry.trim().split(/\s+/);
@@ -17,7 +20,7 @@ export function proxyFromPac(result: string | undefined): string | undefined {
   return undefined;
 }
 
-/** VS Code's rules for `http.proxy`, `http.noProxy` and the environment. */
+/** Chooses the proxy for a URL by VS Code's rules for `http.proxy`, `http.noProxy` and the environment. */
 export function proxyFromSettings(
   target: string,
   { proxy, noProxy }: { readonly proxy?: string; readonly noProxy?: readonly string[] },

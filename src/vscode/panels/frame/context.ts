@@ -11,9 +11,9 @@ import type { Preview } from "./preview";
 export interface FeatureHost {
   readonly extension: ExtensionContext;
   readonly services: Services;
-  /** shows the row of an address in its view */
+  /** Shows the row of an address in its view. */
   reveal(address: Address): Promise<void>;
-  /** changes servers, after a plan was confirmed */
+  /** The runner of edits, which changes a server once the user has confirmed a plan. */
   readonly editor: Pick<
     EditRunner,
     "askToAllow" | "run" | "submit" | "submitCell" | "undo" | "runPlan" | "applyConfirmed" | "onDidEdit"

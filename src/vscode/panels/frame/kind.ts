@@ -21,11 +21,11 @@ export interface PanelKind<S> extends PageKind<S>, TabKind<S> {}
 
 /** What all tabs of a page have in common. */
 export interface PageKind<S> {
-  /** such as `lag`: used in the id of the webview (`clusterObserver.lag`) and in the names of exported files */
+  /** The kind's ID, such as `lag`. It is part of the webview's type (`clusterObserver.lag`) and of stored keys. */
   readonly id: PanelId | "changes" | "restore";
-  /** the beginning of the tab's title and of an exported file's name */
+  /** The beginning of the tab's title and of an exported file's name. */
   readonly title: Text;
-  /** A more specific title for what one panel shows; undefined: `title`. */
+  /** Returns a more specific title for what one panel shows, or undefined to use `title`. */
   titleAt?(address: Address, choices: InitialChoices): Text | undefined;
   /** The address that the title names, if a snapshot covers less than the panel's address. */
   scopeOf?(snapshot: S, address: Address): Address | undefined;
@@ -40,75 +40,86 @@ export interface PageKind<S> {
   needsRequest?(address: Address): boolean;
   /** Whether a new or restored tab reads once, and polls only after the user has resumed it. */
   startsPaused?(address: Address): boolean;
-  /** the message in the details if the open row is no longer in the snapshot; absent: the details close */
+  /** The message in the details if the open row is no longer in the snapshot. Without one, the details close. */
   readonly gone?: Text;
   subscribe(connection: Address, options: SubscribeOptions<S>): PanelSubscription<S>;
-  /** Called when information that is not in the snapshot has changed. Returns a function that removes the listener. */
+  /** Adds a listener for changes of information outside the snapshot, and returns a function that removes it. */
   onDidChange?(listener: () => void): () => void;
 }
 
 /** What each tab of a page has for itself. See `tabs/select-tab.ts`. */
 export interface TabKind<S> {
-  /** The heading, tabs, columns, actions and the message for an empty table. @param snapshot absent until there is one */
+  /**
+   * Builds the heading, tabs, columns, actions and the message for an empty table. It is also called before there is a
+   * snapshot.
+   */
   frame(reader: LocaleContext, connection: Address, snapshot?: S, choices?: Choices): FrameParts;
-  /** All rows. Long tables are written in slices, so that the event loop is not blocked. */
+  /** Builds all rows. Long tables are written in slices, so that the event loop is not blocked. */
   table(snapshot: S, view: RowView): Promise<Table>;
-  /** A row with its expensive parts, such as charts and tooltips, which only visible and open rows have. */
+  /** Builds a row with its expensive parts, such as charts and tooltips, which only visible and open rows have. */
   visibleRow?(snapshot: S, row: string, view: RowView): Row | undefined;
-  /** undefined if the row does not exist */
+  /** Builds the details of a row, or returns undefined if the row does not exist. */
   details(snapshot: S, row: string, view: RowView): Details | undefined;
-  /** The whole value of a cell whose text is cut or formatted. Undefined: the cell itself has it. */
+  /**
+   * Reads the whole value of a cell whose text is cut or formatted. Returns undefined if the cell itself has the value.
+   */
   readCell?(snapshot: S, row: string, column: string): Promise<CellValue | undefined>;
   /** What an icon says about a row, if an export must say it too. */
   markRow?(snapshot: S, row: string): RowMark | undefined;
-  /** All rows that match, for an export. Undefined if the table has them all, or they cannot be read again. */
+  /**
+   * Lists all matching rows for an export. Returns undefined if the table has them all, or if they cannot be read
+   * again.
+   */
   listMatches?(snapshot: S, view: RowView): Matches | undefined;
-  /** the content of copy and export: these rows, in this order */
+  /** Returns what Copy and Export write for these rows, in this order. */
   exported(snapshot: S, rows: readonly string[], choices?: Choices): ExportedRows | Promise<ExportedRows>;
   /**
    * Runs an action of a row. The caller reports its failure.
-   * @param snapshot the one that the panel shows, since the user's decision is based on it
+   * @param snapshot The snapshot that the panel shows, since the user's decision is based on it.
    */
   act(action: string, row: string, connection: Address, snapshot: S | undefined, reader: LocaleContext): Promise<void>;
   /** The actions that edit data. The page takes the focus back after their dialogs, so that Ctrl+Z reaches it. */
   readonly editActions?: readonly string[];
   /** Plans, confirms and saves what was typed into a cell. Resolves with true if it was saved. */
   edit?(edit: CellEdit, connection: Address, snapshot: S): Promise<boolean>;
-  /** The same for what was typed into `Frame.newRow`. */
+  /** Works like `edit`, for the values that were typed into `Frame.newRow`. */
   add?(values: NewValues, connection: Address, snapshot: S): Promise<boolean>;
-  /** Runs one of `allActions` or `selection` on these rows. @param open the row whose details are shown */
+  /**
+   * Runs one of `allActions` or `selection` on these rows.
+   * @param open The row whose details are shown.
+   */
   actOnAll?(action: string, rows: readonly string[], snapshot: S, open?: string): Promise<void>;
   /**
    * Wraps an edit of the items of these rows, for a page that would not notice it by itself.
-   * @param run runs the edit, and resolves with true if data was changed
+   * @param run Runs the edit, and resolves with true if data was changed.
    */
   wrapItemEdit?(run: () => Promise<boolean>, rows: readonly string[], snapshot: S, connection: Address): Promise<void>;
 }
 
 /** A panel that searches gets its rows from a subscription that takes queries. */
 export interface PanelSubscription<S> extends Subscription<S> {
-  /** true while it keeps a subscription at the server */
+  /** True while the panel keeps a subscription open at the server. */
   readonly isSubscribed?: boolean;
-  /** @param isRestored true: the search that is already there goes on, if it is the same */
+  /** Runs a query. With `isRestored`, an existing search continues if it has the same query. */
   search?(query: Query, isRestored: boolean): void;
   /** Gets the user's choices at the beginning and after each change, if they decide what is read. */
   choose?(choices: Choices): void;
   /**
-   * Continues in a place where enough was found, or where something was left out.
-   * @param isAlways true: also allows the traces of its connection for good
+   * Continues the search in a place where it had found enough, or had left something out.
+   * @param isAlways True to also allow the traces of the place's connection permanently.
    */
   more?(place: string, isAlways?: boolean): void;
 }
 
 export interface FrameParts extends Omit<Frame, "title" | "intervals" | "words" | "locale"> {
   readonly noRows: string;
-  /** the label of the filter box, if it is not "Filter" */
+  /** The label of the filter box, if it is not "Filter". */
   readonly filterLabel?: string;
 }
 
 export interface RowView {
   readonly reader: LocaleContext;
-  /** what the panel is about: a connection, or what it searches */
+  /** The panel's address: a connection, or the place that it searches. */
   readonly connection: Address;
   readonly choices: Choices;
   /** The panel's memory of its field columns. Without it, they are chosen anew for each table. */
@@ -135,19 +146,19 @@ export const NO_ROWS = { rows: [], facets: [], summary: "", missing: [] } as con
 
 export interface CellValue {
   readonly value: Decoded;
-  /** What a condition calls it, such as `value.total`. Absent: no condition can name it. */
+  /** The value's path in a condition, such as `value.total`. It is absent if no condition can name the value. */
   readonly field?: string;
   /** The condition of “Filter by This Value”, where equality would not do. */
   readonly condition?: string;
-  /** True: only a part of the value was read. */
+  /** True if only a part of the value was read. */
   readonly isPart?: boolean;
 }
 
 /** The rows of an export. They are read one by one, so there may be any number of them. */
 export interface Matches {
-  /** The direction for each of the rows' `sortKeys`. Absent or empty: they come in their order. */
+  /** The direction for each of the rows' `sortKeys`. Without any, the rows keep the order in which they are read. */
   readonly order?: readonly Pick<Sort, "descending">[];
-  /** @param gaps gets what could not be read */
+  /** Yields the rows, and appends what could not be read to `gaps`. */
   read(gaps: Gap[], signal: AbortSignal): AsyncIterable<MatchedRow> | Iterable<MatchedRow>;
 }
 

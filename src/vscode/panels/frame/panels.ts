@@ -42,12 +42,15 @@ const TITLE_CHOICES: readonly InitialChoices[] = [
   { search: { ...EVERYTHING, places: [""] } },
 ];
 
-/** The open panels of one kind, at most one for each connection. They are restored after a reload of the window. */
+/**
+ * The open panels of one kind, at most one for each subject (`PageKind.onePer`). They are restored after a reload of
+ * the window.
+ */
 export class Panels<S> implements Disposable {
   private readonly open = new Map<string, OpenPanel<S>>();
   private readonly stopListening: () => void;
 
-  /** @param preview absent: this kind always opens a tab of its own */
+  /** @param preview The shared preview tab. Without it, this kind always opens a tab of its own. */
   constructor(
     private readonly kind: AnyKind<S>,
     private readonly context: PanelsContext,
@@ -72,7 +75,7 @@ export class Panels<S> implements Disposable {
     conversation.show(wanted);
   }
 
-  /** Like `show`, after a click on a row: a place that has no tab yet takes the preview. */
+  /** Works like `show`, after a click on a row: a place that has no tab yet takes the preview. */
   showClicked(connection: Address, wanted: InitialChoices = {}, preserveFocus = false): void {
     const root = this.rootOf(connection);
     const key = formatAddress(root);
@@ -144,7 +147,10 @@ export class Panels<S> implements Disposable {
     return tab;
   }
 
-  /** After a reload, VS Code restores a hidden tab only when it is clicked, and offers no other way to reveal it. */
+  /**
+   * Finds the tabs of an address that have not been restored yet. After a reload, VS Code restores a hidden tab only
+   * when it is clicked, and offers no other way to reveal it.
+   */
   private dormantTabs(root: Address): Tab[] {
     // The tab may be from a time with another number of profiles.
     const subjects = [this.subject(root), this.subject(root, this.namesProfile)];
@@ -197,7 +203,7 @@ export class Panels<S> implements Disposable {
     return `${SECTION}.${this.kind.id}`;
   }
 
-  /** The saved state of the webview contains its connection. */
+  /** Restores a panel at the address in its saved state. A tab with an invalid or duplicate address is closed. */
   restore(webview: WebviewPanel, state: unknown): void {
     const choices = keptChoices(state);
     const connection = choices?.panel === undefined ? undefined : parseAddress(choices.panel);
@@ -271,7 +277,7 @@ export class Panels<S> implements Disposable {
     return [kind, this.subject(connection, withProfile)].filter(Boolean).join(": ");
   }
 
-  /** The only profile goes without saying, unless it is one of production. */
+  /** Whether titles name the profile. They leave it out if it is the only one and is not production. */
   private get namesProfile(): boolean {
     const [first, second] = this.context.services.profiles.all;
     return !first || first.production || second !== undefined;

@@ -12,10 +12,10 @@ import type { Action, Fact, Tone } from "../../../webview/shared/heading";
 import { writeMappingLink } from "./failure-link";
 import type { PageRow, Table } from "./kind";
 
-/** Shown for what does not exist or does not apply. */
+/** The placeholder for a value that does not exist or does not apply. */
 export const NONE = verbatim("–");
 
-/** characters of a value in the details; its document has all */
+/** The most characters of a value that the details show. Its document has all of them. */
 export const MAX_CODE_LENGTH = 200_000;
 
 /** Whether the tone marks something that needs attention. */
@@ -39,7 +39,7 @@ interface CellParts extends Omit<TextCell, "kind" | "text" | "title"> {
   readonly title?: Text | string;
 }
 
-/** `value` is for a running time, whose message has no arguments: `text("Expires in {0}")`. */
+/** The options of a fact. Set `value` for a running time, whose message has no arguments: `text("Expires in {0}")`. */
 interface FactParts extends Pick<Fact, "tone" | "action" | "value"> {
   readonly title?: Text;
 }
@@ -50,15 +50,15 @@ interface ColumnParts extends Omit<Partial<Column>, "id" | "label" | "help"> {
 
 interface FacetParts<T> {
   readonly rows: readonly T[];
-  /** the values of a row */
+  /** Returns the values under which a row is counted. */
   getValues(row: T): readonly string[];
-  /** absent: the value itself */
+  /** Returns the label of a value. The default is the value itself. */
   getLabel?(value: string): Text;
-  /** largest number of values, those with the most rows; the others can be found with the filter */
+  /** The most values to offer, starting with those that have the most rows. The filter box finds the others. */
   readonly max?: number;
 }
 
-/** Creates the parts of all panels' tables for one user. */
+/** Creates the parts of a panel's tables in the user's language and time zone. */
 export class TableWriter {
   private year: string | undefined;
 
@@ -78,7 +78,10 @@ export class TableWriter {
     };
   }
 
-  /** A point in time. A narrow column has it without the year and milliseconds, or only the date of another year. */
+  /**
+   * Creates the cell for a point in time. A narrow column has it without the year and milliseconds, or only the date of
+   * another year.
+   */
   time(at: number): TextCell {
     const whole = this.say(timestamp(at));
     this.year ??= this.say(timestamp(this.reader.now)).slice(0, "2026-".length);
@@ -86,7 +89,7 @@ export class TableWriter {
     return { text: whole, short, sort: at };
   }
 
-  /** A fact of the heading. The first argument of a message is emphasized, and so is a figure by itself. */
+  /** Creates a fact of the heading. The first argument of a message is emphasized, and so is a figure by itself. */
   fact(message: Text, { title, ...more }: FactParts = {}): Fact {
     const rest = { ...more, ...(title && { title: this.say(title) }) };
     if ("as" in message) return { text: "{0}", value: this.say(message), ...rest };
@@ -101,7 +104,9 @@ export class TableWriter {
     return { text: this.say(message), tone: "muted" };
   }
 
-  /** @param sort absent if the value is unknown: then it is muted and sorted last */
+  /**
+   * Creates the cell of a figure. If `sort` is undefined, the value is unknown, so the cell is muted and sorted last.
+   */
   figure(message: Text, sort: string | number | undefined, title?: Text | string): TextCell {
     return this.cell(message, { ...(sort === undefined ? { tone: "muted", sort: "" } : { sort }), title });
   }
@@ -110,7 +115,7 @@ export class TableWriter {
     return this.cell(word, { tone, badge: true, ...more });
   }
 
-  /** A column, sortable by default. */
+  /** Creates a column, sortable by default. */
   column(id: string, label: Text, { help, ...more }: ColumnParts = {}): Column {
     return { id, label: this.say(label), ...(help ? { help: this.say(help) } : {}), sortable: true, ...more };
   }
@@ -120,8 +125,8 @@ export class TableWriter {
   }
 
   /**
-   * A filter by state, with the options in the order of `states`.
-   * @param all the state of each row
+   * Creates a filter by state, with the options in the order of `states`.
+   * @param all The state of each row.
    */
   states<K extends string>(
     id: string,
@@ -139,7 +144,7 @@ export class TableWriter {
     return { id, label: this.say(label), options };
   }
 
-  /** A filter by value, sorted by name or by the number of rows. */
+  /** Creates a filter by value, sorted by name or by the number of rows. */
   facet<T>(id: string, label: Text, { rows, getValues, getLabel = verbatim, max }: FacetParts<T>): Facet {
     const options = [...countBy(rows, getValues)].map(([value, number]) => {
       return { value, label: this.say(getLabel(value)), count: number };
@@ -152,7 +157,7 @@ export class TableWriter {
 
   /**
    * The line above a table of groups or locks.
-   * @param format words the number of rows
+   * @param format Formats the number of rows with its noun.
    */
   summary<R extends Leveled>(rows: readonly R[], getTone: (row: R) => Tone, format: (rows: number) => Text): string {
     const trouble = rows.filter((row) => isTrouble(getTone(row)));
@@ -171,12 +176,15 @@ export class TableWriter {
     ];
   }
 
-  /** A column of figures that is hidden while no row has one. */
+  /** Creates a column of figures that is hidden while no row has one. */
   optionalFigures(id: string, label: Text, minWidth: number, help?: Text): Column {
     return { ...this.figures(id, label, minWidth, help), optional: true };
   }
 
-  /** @param place their connection, in a panel that has several */
+  /**
+   * Creates the warnings about what could not be read.
+   * @param place The connection that they concern, in a panel that has several.
+   */
   missing(missing: readonly Missing[], place?: Address): Table["missing"] {
     return missing.map(({ what, why }) => ({
       text: this.say(text("{0}: {1}", what, why)),
@@ -186,8 +194,8 @@ export class TableWriter {
   }
 
   /**
-   * A table in the details.
-   * @param empty the message if it has no rows
+   * Creates a table for the details.
+   * @param empty The message to show if it has no rows.
    */
   table(id: string, title: Text, columns: readonly Column[], rows: readonly Row[], empty?: Text): Section {
     return { kind: "table", id, title: this.say(title), columns, rows, ...(empty && { empty: this.say(empty) }) };
@@ -222,7 +230,7 @@ export class TableWriter {
   }
 }
 
-/** Whether a section of the details has anything to show. A table without rows has if it says why it is empty. */
+/** Whether a section of the details has anything to show. An empty table counts if it has a message for that. */
 export function hasContent(section: Section): boolean {
   switch (section.kind) {
     case "sentences":
@@ -238,7 +246,7 @@ export function hasContent(section: Section): boolean {
   }
 }
 
-/** "≥ 1,204" if the number is not exact. */
+/** Formats a count, as "≥ 1,204" if it is not exact. */
 export const formatLowerBound = (number: bigint | number, isExact: boolean): Text =>
   isExact ? count(number) : text("≥ {0}", count(number));
 

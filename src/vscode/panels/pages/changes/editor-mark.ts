@@ -33,30 +33,33 @@ import { TraceQuestions } from "./trace-questions";
 
 export interface MarkNowOptions extends Pick<MarkOptions, "timeSpent" | "refuse"> {
   /**
-   * Milliseconds after which the mark is ready in any case. Such a mark never waits for the user: where the question
-   * about traces is still open, it compares only names, and asks in a notification for the next time.
+   * The milliseconds after which the mark is ready in any case. Such a mark never waits for the user: where the
+   * question about traces is still open, it compares only names, and asks in a notification for the next time.
    */
   readonly timeLimit?: number;
-  /** true: no message says that the mark was taken */
+  /** True to show no message after the mark is taken. */
   readonly isSilent?: boolean;
-  /** true: the addresses are those of `changes.markOnDebug`, so “Change…” edits that setting */
+  /** True if the addresses are those of `changes.markOnDebug`, so that “Change…” edits that setting. */
   readonly isFromSetting?: boolean;
-  /** Returns the launch or task. A launch has its name only after its start. Absent: the user starts the program. */
+  /**
+   * Returns the launch or task, since a launch has its name only after its start. It is absent if the user starts the
+   * program.
+   */
   readonly getRun?: () => NamedRun;
 }
 
-/** Without `isPaused`, the debugger is asked. */
+/** The options of `showChanges`. If `isPaused` is absent, the debugger's state decides. */
 export interface ShowChangesOptions extends RunState {
-  /** true: the active editor keeps the focus */
+  /** True if the active editor keeps the focus. */
   readonly preserveFocus?: boolean;
 }
 
-/** The panel shows no connection, but its saved state needs an address. */
+/** A placeholder address. The panel shows no connection, but its saved state needs an address. */
 const PANEL = root("window", "changes");
 
 const FIRST_CHOICES = { ...NO_FILTERS, tab: SUMMARY_TAB };
 
-/** The panel never reads by itself, but its saved state needs a valid interval. */
+/** A placeholder interval. The panel never reads by itself, but its saved state needs a valid interval. */
 const INTERVAL = 1_000;
 
 /** The window's mark in the editor: its commands, its questions and its panel. */
@@ -67,12 +70,12 @@ export class EditorMark implements Disposable {
   private readonly traces: TraceQuestions;
   private readonly settingsListener: Disposable;
   private readonly panels: Panels<MarkState>;
-  /** what was marked last, or was to be marked */
+  /** The addresses that were marked last, or that were to be marked. */
   private addresses?: readonly Address[];
   private isFromSetting?: boolean;
-  /** true: the last request was for a mark, not for a comparison */
+  /** True if the last request was for a mark, not for a comparison. */
   private wasMarking = false;
-  /** the ID of the mark that the panel's filters were chosen for */
+  /** The ID of the mark that the panel's filters were chosen for. */
   private shownMark?: string;
   private readonly runs = new WeakMap<Mark, MarkNowOptions["getRun"]>();
 
@@ -133,8 +136,8 @@ export class EditorMark implements Disposable {
   }
 
   /**
-   * The command Mark Current State.
-   * @param asksAgain true: forgets the answers about traces first
+   * Runs the command “Mark Current State”.
+   * @param asksAgain True to forget the answers about traces first.
    */
   async markTarget(target: Target | Uri | undefined, asksAgain = false): Promise<void> {
     const { observer } = this.host.services;
@@ -173,7 +176,7 @@ export class EditorMark implements Disposable {
     this.memory.busy.stop();
   }
 
-  /** The command Show Changes. Without a mark, the panel offers to mark the target. */
+  /** Runs the command “Show Changes”. Without a mark, the panel offers to mark the target. */
   async showTarget(target: Target | Uri | undefined): Promise<void> {
     const given = toMarkedAddress(target);
     if (given && !this.current.state.mark) this.addresses = [given];
@@ -233,7 +236,10 @@ export class EditorMark implements Disposable {
     if (given) await this.markNow([given].flat(), { isSilent: true, isFromSetting: this.isFromSetting });
   }
 
-  /** The places of runs change for the next run, so that the report stays. Others are marked at once. */
+  /**
+   * Asks for other places. Those of the setting change for the next run, so that the report stays. Others are marked at
+   * once.
+   */
   private async changePlaces(): Promise<void> {
     const { observer } = this.host.services;
     const { addresses = [], isFromSetting = false } = this;
@@ -255,7 +261,7 @@ export class EditorMark implements Disposable {
     this.current.exclude(settings.excludedPlaces().flatMap((entry) => parsePlace(observer, entry) ?? []));
   }
 
-  /** The panel shows the failure of the last request, so no notification repeats it. */
+  /** Awaits a request, and swallows its failure if the panel shows it, so that no notification repeats it. */
   private async showFailureInPanel(request: Promise<unknown>): Promise<void> {
     await request.catch((error: unknown) => {
       if (error !== this.current.state.failure) throw error;
@@ -275,7 +281,7 @@ function toMarkedAddress(target: Target | Uri | undefined): Address | undefined 
   return isProfile ? root(target.authority.toLowerCase(), "") : addressOfUri(target);
 }
 
-/** Asks only if there are several profiles. */
+/** Picks the profile to mark, and asks only if there are several. */
 const pickMarkedProfile = (observer: Observer): Promise<Address | undefined> =>
   pickProfile(() => observer.connections(), {
     title: l10n.t("Mark Current State"),

@@ -10,7 +10,7 @@ import { askInConnection } from "../../../command-kit/go-to";
 import { escapeMarkup } from "../../../escape-markup";
 import { EXCLUDED_PLACES, saveProjectSetting, settings } from "../../../settings";
 
-/** Runs and checkpoints never use a production profile. */
+/** Asks which places to mark or save. Runs and checkpoints never use a production profile. */
 export async function pickMarkedPlaces(
   observer: Observer,
   chosen: readonly Address[],

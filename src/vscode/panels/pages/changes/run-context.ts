@@ -8,11 +8,11 @@ export type ShownState = MarkState<Pick<Mark, "takenAt" | "places" | "coverage">
 
 /** What the editor knows of a run beside its mark. */
 export interface RunContext {
-  /** Absent: the user starts the program. */
+  /** The launch or task. It is absent if the user starts the program. */
   readonly run?: NamedRun;
   /** The titles of the marked systems. */
   readonly systems: readonly string[];
-  /** False: the marked places can have no checkpoint, so the panel offers none. */
+  /** True if the marked places can have a checkpoint. Otherwise the panel offers none. */
   readonly canRestore: boolean;
   /** What keeps changing by itself, and is not excluded yet. */
   readonly busy: readonly SeenBusyPlace[];
