@@ -195,12 +195,12 @@ describe("the layers", () => {
   it("let the panel's webview have nothing but itself, how filters are read, and what draws", () => {
     const panel = files.filter((file) => file.startsWith("src/webview/"));
     const allowed =
-      /^(\.\.?\/([a-z-]+\/)?[a-z-]+|\.\.\/\.\.\/((shared|data)\/)?[a-z-]+|(\.\.\/){2,3}core\/(names\/matcher|expression\/classify-input|input\/time-examples)|preact(\/hooks)?|uplot)$/;
+      /^(\.\.?\/([a-z-]+\/)?[a-z-]+|\.\.\/\.\.\/((shared|data)\/)?[a-z-]+|(\.\.\/){2,3}core\/(names\/matcher|expression\/classify-input|input\/time-examples|time-units)|preact(\/hooks)?|uplot)$/;
     for (const file of panel) {
       for (const path of importsOf(file)) assert.match(path, allowed, `${file} imports ${path}`);
     }
     assert.ok(panel.some((file) => file.endsWith(".tsx")));
-    for (const file of files.filter((one) => /^src\/core\/(expression\/|input\/(punctuation|time-examples))/.test(one)))
+    for (const file of files.filter((one) => /^src\/core\/(expression\/|input\/(punctuation|time-examples)|time-units)/.test(one)))
       for (const path of importsOf(file)) assert.match(path, /^\.\/|\/punctuation$/, `${file} imports ${path}`);
   });
 

@@ -8,12 +8,10 @@ import { buffer } from "node:stream/consumers";
 import type { ApiBaselineComparison } from "../api";
 import { expandHome } from "../connections/expand-home";
 import { updateFile } from "../connections/update-file";
-import { same } from "../core/collections/same";
 import { errorMessage } from "../core/failure";
 import { inEnglish } from "../core/text";
 import { BaselineFile, type FileProblem, MAX_FILE_BYTES } from "../features/changes/baseline/baseline-file";
-import { isMarked, listGaps } from "../features/changes/baseline/compare-run";
-import { toPlain } from "../features/changes/baseline/plain";
+import { listGaps } from "../features/changes/baseline/compare-run";
 import type { RunShapes } from "../features/changes/baseline/run-shapes";
 import type { Baseline } from "../features/changes/baseline/shape";
 import type { BaselineArguments, Invocation } from "./arguments";
@@ -159,9 +157,7 @@ export class BaselineTarget {
       outcome = "partial";
       if (listGaps(file.baseline, run, [...run.gaps, ...(background?.gaps ?? [])]).length) return undefined;
       // Replacing what differs from this run would undo what was saved meanwhile for its places.
-      const listMarked = ({ baseline }: BaselineFile) =>
-        toPlain({ ignore: [], shapes: new Map([...baseline.shapes].filter(([pattern]) => isMarked(run, pattern))) });
-      const mustMerge = content !== undefined && !same(listMarked(file), listMarked(opened.file));
+      const mustMerge = content !== undefined && !file.agreesWith(opened.file, run);
       const updated = file.update(run, { isMerge: mustMerge || given.update === "merge", background });
       outcome =
         updated === content ? "unchanged" : content === undefined ? "created" : mustMerge ? "merged" : "updated";

@@ -6,8 +6,8 @@ import { findAccountHome } from "../connections/expand-home";
 import type { Environment } from "../connections/profile";
 import { replaceFile } from "../connections/replace-file";
 import { FINDINGS_FOLDER } from "../connections/stored";
+import type { ListStore } from "../core/collections/list-store";
 import { errorMessage } from "../core/failure";
-import type { ListStore } from "../observer/host";
 
 const FOLDER_VARIABLE = "CLUSTER_OBSERVER_FINDINGS_FOLDER";
 

@@ -109,16 +109,16 @@ export type StoredHold = readonly [digest: string, since: number, end: number];
  */
 export const HISTORY_FOLDER = "history";
 
-/** The `workspaceState` key of the findings that the next run checks again. See `observer/changes/open-findings.ts`. */
+/** The `workspaceState` key of the findings to check again. See `features/changes/history/open-findings.ts`. */
 export const OPEN_FINDINGS_KEY = "openFindings";
 
 /** The folder in the user's home with the command line's open findings, in one file for each working directory. */
 export const FINDINGS_FOLDER = [".cluster-observer", "findings"] as const;
 
-/** The `workspaceState` key of the shapes of the last runs. See `observer/changes/previous-runs.ts`. */
+/** The `workspaceState` key of the shapes of the last runs. See `features/changes/history/previous-runs.ts`. */
 export const PREVIOUS_RUNS_KEY = "previousRuns";
 
-/** The `workspaceState` key of the last result of the Changes panel. See `observer/runs/last-result.ts`. */
+/** The `workspaceState` key of the last result of the Changes panel. See `features/changes/runs/last-result.ts`. */
 export const LAST_RESULT_KEY = "lastResult";
 
 /** The `globalState` key of a `string[]` with the types of collections that a click opens as JSON, such as `hash`. */

@@ -3,6 +3,7 @@ import type { RouteHost } from "../connections/dialer/route";
 import type { Environment, Source } from "../connections/profile";
 import type { SessionHost } from "../connections/session-pool";
 import type { StoredHold } from "../connections/stored";
+import type { ListStore } from "../core/collections/list-store";
 import type { SchemaFiles } from "../decoders/schemas/schema-file";
 
 /**
@@ -42,12 +43,6 @@ export interface ObserverHost extends RouteHost, Pick<SessionHost, "setting" | "
 }
 
 export type HoldStore = ListStore<StoredHold>;
-
-export interface ListStore<Item> {
-  /** The value that `store` has stored last, also in another window; undefined at first. */
-  load(): unknown;
-  store(items: readonly Item[]): PromiseLike<void>;
-}
 
 export interface ConsentHost {
   /** The value that `store` has stored last; undefined at first. */

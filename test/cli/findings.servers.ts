@@ -9,7 +9,7 @@ import { servers } from "../../dev/servers/shared";
 import type { ApiChanges } from "../../src/api";
 import { Failure } from "../../src/core/failure";
 import { verbatim } from "../../src/core/text";
-import { kafkaGroups } from "../../src/observer/changes/checks/unread-work/kafka-groups";
+import { kafkaGroups } from "../../src/features/changes/checks/unread-work/kafka-groups";
 import { Tools } from "../systems/kafka/tools";
 import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
 import { runMain } from "./run-main";

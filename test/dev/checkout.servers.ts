@@ -12,7 +12,7 @@ import { freePort } from "../../dev/servers/process";
 import { startRedis, stopRedis } from "../../dev/servers/redis";
 import { type Servers, servers } from "../../dev/servers/shared";
 import { child, root } from "../../src/core/address";
-import { CurrentMark } from "../../src/observer/changes/current-mark";
+import { CurrentMark } from "../../src/features/changes/runs/current-mark";
 import { takeMark } from "../../src/observer/changes/take-mark";
 import { createObserver } from "../../src/observer/observer";
 import { openObserver, type StandaloneObserver } from "../../src/standalone";

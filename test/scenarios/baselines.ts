@@ -13,7 +13,7 @@ import type { Values } from "../../src/core/contract/system";
 import { coverageWarning } from "../../src/core/coverage";
 import { BaselineFile } from "../../src/features/changes/baseline/baseline-file";
 import { listExclusions, type RunShapes } from "../../src/features/changes/baseline/run-shapes";
-import { CurrentMark } from "../../src/observer/changes/current-mark";
+import { CurrentMark } from "../../src/features/changes/runs/current-mark";
 import { takeMark } from "../../src/observer/changes/take-mark";
 import { createPlainObserver } from "../../src/observer/plain-host";
 import { systems } from "../../src/systems/index";

@@ -21,10 +21,10 @@ import {
 import { child, parseAddress, root, segment } from "../../src/core/address";
 import type { Field, System } from "../../src/core/contract/system";
 import { verbatim } from "../../src/core/text";
+import { readLastResult } from "../../src/features/changes/runs/last-result";
 import type { Subscription } from "../../src/features/subscription";
 import { Consent } from "../../src/observer/consent";
 import { StoredHolds } from "../../src/observer/monitors/stored-holds";
-import { readLastResult } from "../../src/observer/runs/last-result";
 import { systems } from "../../src/systems/index";
 import { KeptFields } from "../../src/vscode/panels/frame/kept-fields";
 import { keptChoices, keptSearch } from "../../src/vscode/panels/frame/messages";

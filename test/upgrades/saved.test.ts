@@ -12,7 +12,8 @@ import {
   OPEN_FINDINGS_KEY,
 } from "../../src/connections/stored";
 import { child, formatAddress, root } from "../../src/core/address";
-import { getOpenFindings } from "../../src/observer/changes/open-findings";
+import { getOpenFindings } from "../../src/features/changes/history/open-findings";
+import { getChangesHost } from "../../src/observer/changes/changes-host";
 import { hasSameServer, listPlaces } from "../../src/observer/checkpoints/checkpoint";
 import { CheckpointStore, getPartFile } from "../../src/observer/checkpoints/checkpoint-store";
 import { Consent } from "../../src/observer/consent";
@@ -129,7 +130,7 @@ describe("an upgrade from e8ff8c8a", () => {
       // Findings expire after a week.
       const recent = loaded.map((one) => ({ ...one, seenAt: Date.now() }));
       const observer = createPlainObserver({ profiles, openFindings: { load: () => recent, store: async () => {} } });
-      const findings = getOpenFindings(observer);
+      const findings = getOpenFindings(getChangesHost(observer));
       const place = child(root("shop", "redis"), "0");
       const open = findings.list([findings.locate(place)]).flat();
       await observer.dispose();

@@ -3,6 +3,9 @@ import type { ItemName, ItemState } from "../../core/contract/changes";
 import type { Coverage } from "../../core/contract/coverage";
 import type { Text } from "../../core/text";
 
+/** The limit of one comparison. It is below that of a mark, since rules and views keep several references to each change. */
+export const MAX_CHANGES = 500_000;
+
 export type ChangeKind = "added" | "changed" | "deleted";
 
 /**

@@ -7,8 +7,6 @@ import { ABSENT, beginKey, PackedTable } from "./packed/packed-table";
 /** Limits of one mark, for all its places together. */
 export const MAX_MARKED_ITEMS = 2_000_000;
 export const MAX_KEPT_BYTES = 64 * 1024 * 1024;
-/** Limit of one comparison. It is lower, because rules and views keep several references to each change. */
-export const MAX_CHANGES = 500_000;
 
 /** What is left of the limits of a mark, or of one comparison. */
 export class MarkBudget {

@@ -3,8 +3,7 @@
 import { type Change, cacheByTopic } from "./change";
 import { type ChangeGroup, type GroupedReport, getListedKind } from "./groups";
 import type { JudgedReport } from "./judge";
-import { toPattern } from "./names";
-import { formatItem } from "./rules/evidence";
+import { formatItem, toPattern } from "./names";
 
 /** A report with a longer list than this is abridged. */
 export const MAX_UNABRIDGED = 100;

@@ -2,6 +2,9 @@
 
 import { type Address, child, containsAddress, segmentText } from "../../core/address";
 import type { Gap } from "../../core/contract/coverage";
+import { alignDatabases } from "./baseline/database";
+import { compileExcluded, type RunShapes } from "./baseline/run-shapes";
+import type { Baseline } from "./baseline/shape";
 import type { Change } from "./change";
 import { listOpenFindings } from "./earlier-findings";
 import type { Finding } from "./finding";
@@ -58,13 +61,20 @@ export class Exclusion {
   }
 }
 
+/** Leaves out the findings and gaps in the places that a baseline excludes, as the panel did when it was saved. */
+export function applyExclusions(whole: JudgedReport, baseline: Baseline, shapes: RunShapes): JudgedReport {
+  const [isExcluded, { toPlace }] = [compileExcluded(baseline), alignDatabases(baseline, shapes)];
+  const report = filterProblems(whole, (address) => !isExcluded(toPlace(address) ?? ""));
+  return { ...report, ignored: whole.ignored + whole.findings.length - report.findings.length };
+}
+
 type KeepsPlace = (address: Address) => boolean;
 
 const filterGaps = (gaps: readonly Gap[], keeps: KeepsPlace): readonly Gap[] =>
   gaps.filter(({ place }) => !place || keeps(place));
 
 /** A report without the findings and gaps that lie wholly in places that are not kept. */
-export function filterProblems(report: JudgedReport, keeps: KeepsPlace): JudgedReport {
+function filterProblems(report: JudgedReport, keeps: KeepsPlace): JudgedReport {
   const keepsFinding = ({ items }: Finding) => !items.length || items.some(({ address }) => keeps(address));
   return {
     ...report,

@@ -4,9 +4,10 @@ import { UNLOCK_LATCHES } from "../../core/frameworks/library-locks";
 import type { Change, ChangeKind } from "./change";
 import { isChange } from "./finding";
 import type { JudgedFinding, JudgedReport } from "./judge";
-import { findGroupName } from "./names";
+import { findGroupName, findStablePart, isKey } from "./names";
 import { RecordChange, type RecordOrigin } from "./packed/record-change";
 import { indexQueues, type QueueActivity } from "./queue-activity";
+import { MIN_NAMED_SIBLINGS, toNamedPattern } from "./rules/named-siblings";
 
 /** The kind of a change in lists and counts, which keep scheduled expiry apart from deletions. */
 export type ListedKind = ChangeKind | "expired";
@@ -134,4 +135,12 @@ function findSharedPrefix({ name, first }: ChangeGroup, change: Change): string 
   let prefix = scope === first.name.scope ? name : "";
   while (!path.startsWith(prefix)) prefix = findGroupName({ path: prefix.slice(0, -delimiter.length), delimiter });
   return prefix;
+}
+
+/** The text to search for in the code that wrote a group, or one of its changes. */
+export function findSearchText({ name, first, changes, queue }: ChangeGroup, change?: Change): string {
+  if (queue) return queue.name ?? queue.library;
+  // Among many such keys, the last word of `wallet:eve` is data that no code contains.
+  if (change && changes.length >= MIN_NAMED_SIBLINGS && isKey(change.name) && toNamedPattern(change.name)) return name;
+  return findStablePart(change?.name ?? { ...first.name, path: name || first.name.path });
 }

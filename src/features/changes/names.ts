@@ -1,3 +1,4 @@
+import { clip, shown } from "../../core/bytes";
 import type { ItemName } from "../../core/contract/changes";
 import { UNLOCK_LATCHES } from "../../core/frameworks/library-locks";
 import { generalizePart, isIdentifier } from "../../core/names/name-patterns";
@@ -54,3 +55,11 @@ export function findStablePart({ path, delimiter }: Pick<ItemName, "path" | "del
   }
   return runs.find((run) => /\p{L}/u.test(run)) ?? path;
 }
+
+export const isKey = ({ delimiter, member }: ItemName): boolean =>
+  member === undefined && !!delimiter && delimiter !== "/";
+
+export const formatName = (name: string): string => clip(shown(name), 120);
+
+export const formatItem = ({ path, member }: ItemName): string =>
+  formatName(member === undefined ? path : `${path} ${member}`);

@@ -2,7 +2,7 @@ import type { Address } from "../../core/address";
 import { JOB_STATES, type JobState } from "../../core/contract/job-queues";
 import { count, joinWithComma, type Text, text } from "../../core/text";
 import type { Change } from "./change";
-import { formatName } from "./rules/evidence";
+import { formatName } from "./names";
 
 /** What has happened in a job queue since the mark. Lists show it instead of the library's keys. */
 export interface QueueActivity {

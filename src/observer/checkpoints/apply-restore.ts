@@ -9,7 +9,7 @@ import { joinOutcomes, NO_OUTCOME } from "../../core/edits/edit-plan";
 import type { Difference, Differences } from "../../core/edits/restore-groups";
 import { asFailure, Failure, formatReason } from "../../core/failure";
 import { plural, type Text, text, time } from "../../core/text";
-import { formatPlaces } from "../changes/place-names";
+import { formatPlaces } from "../../core/wording/place-names";
 import { type Checkpoint, type CheckpointPart, refuseProduction } from "./checkpoint";
 import { getPartFile } from "./checkpoint-store";
 import { type ComparedPart, type CompareOptions, comparePart, exportCurrent, planPart } from "./compare-part";

@@ -4,7 +4,7 @@ import { type Address, findCommonPlace } from "../../core/address";
 import { RestoreGroups } from "../../core/edits/restore-groups";
 import { Failure } from "../../core/failure";
 import { type Text, text } from "../../core/text";
-import { formatPlaces } from "../changes/place-names";
+import { formatPlaces } from "../../core/wording/place-names";
 import { requireEditable } from "../edits/plan-edit";
 import type { Observer } from "../observer";
 import { type Checkpoint, type CheckpointPart, hasSameServer, listPlaces, refuseProduction } from "./checkpoint";

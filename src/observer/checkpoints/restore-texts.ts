@@ -3,8 +3,8 @@ import type { RestoreWarning } from "../../core/contract/restore";
 import { toWarnings } from "../../core/edits/edit-plan";
 import { type Difference, type RestoreAction, type RestoreGroup, sumCounts } from "../../core/edits/restore-groups";
 import { count, joinSentences, joinWithComma, type Text, text, time, verbatim } from "../../core/text";
+import { formatPlaces } from "../../core/wording/place-names";
 import { quantity } from "../../core/wording/quantity";
-import { formatPlaces } from "../changes/place-names";
 import type { Checkpoint, CheckpointContent } from "./checkpoint";
 import type { PlannedRestore } from "./plan-restore";
 

@@ -1,4 +1,4 @@
-import { findUnit } from "../../features/changes/rules/wrong-values/times";
+import { findUnit } from "../../core/values/epoch-units";
 
 /** A number of 10 to 19 digits that is no part of a word, an ID or another number, with the quote that closes it. */
 const NUMBER = /(?<![\w.+-])([1-9]\d{9,18}(?:\.\d+)?)(?![\w-]|\.\d)"?/g;

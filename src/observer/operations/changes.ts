@@ -8,14 +8,12 @@ import { coverageOf, mergeGaps } from "../../core/coverage";
 import { TimeSlice } from "../../core/deadline";
 import { Failure } from "../../core/failure";
 import { text } from "../../core/text";
-import { MAX_CHANGES } from "../../features/changes/copy";
+import { MAX_CHANGES } from "../../features/changes/change";
 import { isLong } from "../../features/changes/examples";
-import { judgeReport } from "../../features/changes/judge";
-import { narrowReport } from "../../features/changes/narrow";
-import { cacheDecoders } from "../changes/change-values";
-import type { Mark } from "../changes/mark";
+import type { Mark } from "../../features/changes/mark";
 import { listMarkedPlaces } from "../changes/marked-places";
 import { takeMark } from "../changes/take-mark";
+import { cacheDecoders } from "../decoding/cached-decoders";
 import type { Observer } from "../observer";
 import { type Call, listenForLimit } from "./call";
 import { apiCoverage } from "./completeness";
@@ -175,7 +173,7 @@ async function compare(
     { hasEnded: ended, samplesValues: frontEnd.samplesValues, onLimit: listenForLimit(call), shapes },
     signal,
   );
-  const report = place ? judgeReport(narrowReport(whole, place), observer.readFindingSettings()) : whole;
+  const report = place ? taken.narrow(whole, place) : whole;
   return summarizeReport(call, taken, report);
 }
 

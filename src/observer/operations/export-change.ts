@@ -7,18 +7,18 @@ import { english, render } from "../../core/text";
 import type { Side } from "../../features/changes/change";
 import { diffValues, mapSides } from "../../features/changes/fields";
 import type { FileChange } from "../../features/changes/file-change";
+import type { Mark } from "../../features/changes/mark";
 import { diffScores } from "../../features/changes/scores";
 import { WITHHELD } from "../../features/masking/mask";
 import { PARTLY_WITHHELD } from "../../features/masking/mask-value";
-import type { Decoders } from "../changes/change-values";
-import type { Mark } from "../changes/mark";
-import { exportStoredItem } from "../changes/stored-item";
+import type { Decoders } from "../decoding/cached-decoders";
 import { type DecodedItem, decodeItem } from "../decoding/decode-item";
 import { maskAt } from "../masking/mask-at";
 import { type Call, chooseExport } from "./call";
 import { exportItem } from "./decode-value";
 import { exactJson } from "./exact-json";
 import { screenNote } from "./screen-changes";
+import { exportStoredItem } from "./stored-item";
 
 export interface ChangeContext {
   readonly mark: Mark;

@@ -3,21 +3,17 @@ import { formatAddress } from "../../core/address";
 import { coverageOf } from "../../core/coverage";
 import { inSlices } from "../../core/deadline";
 import { compareRun, findExample, type RunComparison } from "../../features/changes/baseline/compare-run";
-import { alignDatabases } from "../../features/changes/baseline/database";
 import { describeDifference, toLine } from "../../features/changes/baseline/describe";
-import { compileExcluded, type RunShapes } from "../../features/changes/baseline/run-shapes";
-import type { Baseline } from "../../features/changes/baseline/shape";
 import type { Change } from "../../features/changes/change";
-import { filterProblems, findGroupPlace } from "../../features/changes/exclusion";
+import { applyExclusions, findGroupPlace } from "../../features/changes/exclusion";
 import { describeFailure } from "../../features/changes/failed-commands";
 import type { Finding } from "../../features/changes/finding";
 import { type ChangeGroup, type GroupedReport, groupChanges } from "../../features/changes/groups";
+import { findHints, type HintSource, type ReportHints } from "../../features/changes/hints";
 import type { JudgedFinding, JudgedReport } from "../../features/changes/judge";
+import type { Mark } from "../../features/changes/mark";
 import { describeActivity } from "../../features/changes/queue-activity";
 import { CHANGE_RULES } from "../../features/rules/catalog";
-import { cacheDecoders, readValues } from "../changes/change-values";
-import { findHints, type HintSource, type ReportHints } from "../changes/hints";
-import type { Mark } from "../changes/mark";
 import { maskAt } from "../masking/mask-at";
 import type { Call, ChangesSummary } from "./call";
 import { findVisibleParts, findVisibleQuotes, screenFinding } from "./screen-changes";
@@ -45,11 +41,7 @@ export async function summarizeReport(
   const baseline = shapes && (previousRun ?? frontEnd.chooseBaseline?.(shapes));
   const report = baseline?.ignore.length && shapes ? applyExclusions(whole, baseline, shapes) : whole;
   const grouped = await inSlices(groupChanges(report), signal);
-  const decoders = cacheDecoders(observer);
-  const source: HintSource = {
-    comparedAt: report.comparedAt,
-    readValues: (change) => readValues(decoders, mark, change, signal, mask && maskAt(observer, mask, change.address)),
-  };
+  const source: HintSource = { comparedAt: report.comparedAt, readValues: mark.createReader(mask) };
   const { hints } = await findHints(grouped.groups.slice(0, MAX_GROUPS), source, signal);
   const visible = new Map<Finding, (part: string) => boolean>();
   for (const [change, findings] of mask ? grouped.flagged : [])
@@ -139,13 +131,6 @@ export async function exportSummary<Link>(call: Call<Link>, report: SummarizedRe
     ...(hint && { hint }),
     ...(report.comparison && { baseline: exportDifferences(call, report.comparison) }),
   };
-}
-
-/** Leaves out the findings and gaps in the places that a baseline excludes, as the panel did when it was saved. */
-function applyExclusions(whole: JudgedReport, baseline: Baseline, shapes: RunShapes): JudgedReport {
-  const [isExcluded, { toPlace }] = [compileExcluded(baseline), alignDatabases(baseline, shapes)];
-  const report = filterProblems(whole, (address) => !isExcluded(toPlace(address) ?? ""));
-  return { ...report, ignored: whole.ignored + whole.findings.length - report.findings.length };
 }
 
 function exportFinding<Link>(

@@ -1,5 +1,5 @@
 import type { Clock } from "../../core/deadline";
-import type { RunState } from "../changes/current-mark";
+import type { RunState } from "../../features/changes/runs/current-mark";
 
 /** Longest delay of a launch. */
 export const MAX_DELAY_MS = 3_000;

@@ -4,8 +4,7 @@ import { Failure } from "../../core/failure";
 import { text } from "../../core/text";
 import { BaselineFile } from "../../features/changes/baseline/baseline-file";
 import { listGaps } from "../../features/changes/baseline/compare-run";
-import { alignDatabases } from "../../features/changes/baseline/database";
-import { listExclusions, type RunShapes } from "../../features/changes/baseline/run-shapes";
+import type { RunShapes } from "../../features/changes/baseline/run-shapes";
 import { formatFile, suggestFile } from "../file-locations";
 
 /**
@@ -47,8 +46,7 @@ async function updateContent(target: Uri, bytes: Uint8Array | undefined, run: Ru
       why: text("Line {0}: {1}", problem.line, problem.why),
       fix: text("Correct it, or choose another file."),
     });
-  const ignore = listExclusions(file.baseline, alignDatabases(file.baseline, run));
-  return file.update(run, { ignore });
+  return file.update(run, { ignore: file.listMissingExclusions(run) });
 }
 
 function assertComplete({ baseline }: BaselineFile, run: RunShapes): void {

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { type ExtensionContext, l10n, type QuickPickItem, window, workspace } from "vscode";
 import { CHECKPOINTS_FOLDER } from "../../connections/stored";
 import { age, plural, size, text, time, verbatim } from "../../core/text";
-import { formatPlaces } from "../../observer/changes/place-names";
+import { formatPlaces } from "../../core/wording/place-names";
 import { type Checkpoint, isPartial, listPlaces } from "../../observer/checkpoints/checkpoint";
 import { CheckpointStore } from "../../observer/checkpoints/checkpoint-store";
 import { pickOne } from "../command-kit/command";

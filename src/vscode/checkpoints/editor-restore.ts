@@ -1,7 +1,7 @@
 import { debug, l10n } from "vscode";
 import { root } from "../../core/address";
 import { type Text, text } from "../../core/text";
-import { formatPlaces } from "../../observer/changes/place-names";
+import { formatPlaces } from "../../core/wording/place-names";
 import { applyRestore, type RestoreOutcome } from "../../observer/checkpoints/apply-restore";
 import type { Checkpoint } from "../../observer/checkpoints/checkpoint";
 import type { CheckpointStore } from "../../observer/checkpoints/checkpoint-store";

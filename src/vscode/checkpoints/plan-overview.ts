@@ -2,7 +2,7 @@
 import type { RestoreWarning } from "../../core/contract/restore";
 import { sumCounts } from "../../core/edits/restore-groups";
 import { count, plural, type Text, text, time, verbatim } from "../../core/text";
-import { formatPlaces } from "../../observer/changes/place-names";
+import { formatPlaces } from "../../core/wording/place-names";
 import type { PlannedRestore } from "../../observer/checkpoints/plan-restore";
 import { listDifferences, listWarnings, nameGroup } from "../../observer/checkpoints/restore-texts";
 import type { Block, Card, Overview } from "../../webview/panel/protocol/overview";

@@ -2,7 +2,7 @@
 import { l10n, type QuickPickItem } from "vscode";
 import { parseAddress } from "../../core/address";
 import { age, plural, size, type Text, text, verbatim } from "../../core/text";
-import { formatPlaces } from "../../observer/changes/place-names";
+import { formatPlaces } from "../../core/wording/place-names";
 import { type Checkpoint, listPlaces } from "../../observer/checkpoints/checkpoint";
 import type { FolderRecord } from "../../observer/undo/folder-record";
 import { planUndo } from "../../observer/undo/plan-undo";

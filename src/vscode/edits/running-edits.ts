@@ -3,7 +3,7 @@ import { RUNNING_EDITS_KEY, type StoredEdit } from "../../connections/stored";
 import { type Address, formatAddress, parseAddress } from "../../core/address";
 import { Failure } from "../../core/failure";
 import { text } from "../../core/text";
-import { formatPlaces } from "../../observer/changes/place-names";
+import { formatPlaces } from "../../core/wording/place-names";
 import { explain, report } from "../notifications";
 
 /**

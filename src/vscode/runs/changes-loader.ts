@@ -1,7 +1,7 @@
 import { type Disposable, type Uri, window } from "vscode";
 import { LAST_RESULT_KEY } from "../../connections/stored";
 import type { Address } from "../../core/address";
-import type { MarkState } from "../../observer/changes/current-mark";
+import type { MarkState } from "../../features/changes/runs/current-mark";
 import type { EditorCheckpoints, LastRun } from "../checkpoints/editor-checkpoints";
 import { register, type Target } from "../command-kit/command";
 import type { Reports } from "../edits/reports";

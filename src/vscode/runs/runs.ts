@@ -1,6 +1,6 @@
 import { type DebugAdapterTracker, type DebugSession, type Disposable, debug } from "vscode";
 import { systemClock } from "../../core/deadline";
-import type { RunState } from "../../observer/changes/current-mark";
+import type { RunState } from "../../features/changes/runs/current-mark";
 import { readDebugMessage } from "../../observer/runs/debug-messages";
 import { DebugRuns } from "../../observer/runs/debug-runs";
 import { register } from "../command-kit/command";

@@ -1,4 +1,4 @@
-import { MAX_CHANGES } from "../../../src/features/changes/copy";
+import { MAX_CHANGES } from "../../../src/features/changes/change";
 import { Tools } from "../../systems/kafka/tools";
 import { withBroker } from "../broker";
 import { measureGrowth } from "../growth";

@@ -4,9 +4,9 @@ import type { LoggedRecord, LogOffsets, LogSource } from "../../../src/core/cont
 import { holdsDeadLetters, toMainTopic } from "../../../src/core/frameworks/dead-letters";
 import { originTopic } from "../../../src/decoders/schemas/subjects";
 import { MarkBudget } from "../../../src/features/changes/copy";
+import { readNewRecords } from "../../../src/features/changes/marks/new-records";
 import { RecordStore } from "../../../src/features/changes/packed/record-store";
 import { findDuplicateRecords } from "../../../src/features/changes/rules/duplicate-record";
-import { readNewRecords } from "../../../src/observer/changes/new-records";
 import { readOrigin } from "../../../src/systems/kafka/transfer/import/dead-letters";
 import { finish } from "../../features/changes/rules/sample-changes";
 import { loadRecords } from "./recording/recorded";

@@ -8,8 +8,8 @@ import { Failure } from "../../../src/core/failure";
 import { english, render, verbatim } from "../../../src/core/text";
 import { compareStates } from "../../../src/features/changes/compare";
 import { MarkBudget } from "../../../src/features/changes/copy";
-import { takeCopyMark } from "../../../src/observer/changes/copy-mark";
-import { startReading } from "../../../src/observer/changes/reading";
+import { takeCopyMark } from "../../../src/features/changes/marks/copy-mark";
+import { startReading } from "../../../src/features/changes/marks/reading";
 import { takeMark } from "../../../src/observer/changes/take-mark";
 import { createApi } from "../../../src/observer/create-api";
 import { createObserver } from "../../../src/observer/observer";
@@ -71,6 +71,7 @@ const markWithin = (store: Store, budget: MarkBudget) =>
     (signal, call) => call(store, signal),
     () => true,
     { budget, signal: NEVER, onRead() {} },
+    verbatim("Allow it."),
   );
 
 describe("an earlier finding whose item is missing", () => {
@@ -292,6 +293,7 @@ describe("a limit of a mark", () => {
         (signal, call) => call(store, signal),
         () => true,
         reading,
+        verbatim("Allow it."),
       );
       assert.equal(events.length, 2);
       for (const [at, pattern] of expected.entries()) assert.match(events[at] ?? "", pattern);

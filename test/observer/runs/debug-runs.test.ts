@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { RunState } from "../../../src/observer/changes/current-mark";
+import type { RunState } from "../../../src/features/changes/runs/current-mark";
 import { readDebugMessage } from "../../../src/observer/runs/debug-messages";
 import { DebugRuns, MAX_DELAY_MS, PAUSE_MS, STARTING_MS } from "../../../src/observer/runs/debug-runs";
 import { ManualClock } from "../../support/manual-clock";

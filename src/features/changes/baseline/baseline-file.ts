@@ -6,10 +6,11 @@ import { isRecord } from "../../../core/collections/is-record";
 import { same } from "../../../core/collections/same";
 import { Failure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
+import { isMarked } from "./compare-run";
 import { alignDatabases } from "./database";
 import { type ParsedYaml, parseYaml } from "./parse-yaml";
 import { FILE_KEYS, type Path, type Plain, type ReportProblem, readPlain, SHAPE_KEYS, toPlain, VERSION } from "./plain";
-import { addBackground, compileIgnored, type RunShapes } from "./run-shapes";
+import { addBackground, compileIgnored, listExclusions, type RunShapes } from "./run-shapes";
 import type { Baseline } from "./shape";
 import { CONFLICT, findConflict, findSlip } from "./slips";
 import { reportImpossibleLines } from "./unused-lines";
@@ -80,6 +81,18 @@ export class BaselineFile {
           text("{0} is not compared, since “ignore” covers it. Remove the pattern, or narrow “ignore”.", pattern),
         ),
       );
+  }
+
+  /** The entries that `ignore` lacks for the places that the user has excluded from a run. */
+  listMissingExclusions(run: RunShapes): readonly string[] {
+    return listExclusions(this.baseline, alignDatabases(this.baseline, run));
+  }
+
+  /** Whether another file expects the same of the places that a run has marked. */
+  agreesWith(other: BaselineFile, run: RunShapes): boolean {
+    const listMarked = ({ baseline }: BaselineFile) =>
+      toPlain({ ignore: [], shapes: new Map([...baseline.shapes].filter(([pattern]) => isMarked(run, pattern))) });
+    return same(listMarked(this), listMarked(other));
   }
 
   /** The content with which the run passes. It is the old content if nothing had to change. Throws if it is too large. */

@@ -1,10 +1,10 @@
 // What the rules share: how much evidence makes something usual, and how a finding names its items.
-import { clip, shown } from "../../../core/bytes";
+
 import type { ItemName } from "../../../core/contract/changes";
 import { count, type Text, text, verbatim } from "../../../core/text";
 import type { Change } from "../change";
 import type { Finding, RuleId } from "../finding";
-import { findStablePart, toPattern } from "../names";
+import { findStablePart, formatItem, isKey, toPattern } from "../names";
 
 /** Fewer siblings can be alike by chance. */
 export const MIN_SIBLINGS = 3;
@@ -14,14 +14,6 @@ export const isNearlyAll = (alike: number, others: number): boolean => alike >= 
 
 /** Equal for items with the same name pattern in the same database. */
 export const toSiblingKey = (name: ItemName, pattern = toPattern(name)): string => `${name.scope ?? ""}\n${pattern}`;
-
-export const isKey = ({ delimiter, member }: ItemName): boolean =>
-  member === undefined && !!delimiter && delimiter !== "/";
-
-export const formatName = (name: string): string => clip(shown(name), 120);
-
-export const formatItem = ({ path, member }: ItemName): string =>
-  formatName(member === undefined ? path : `${path} ${member}`);
 
 /** Changes with one cause; never empty. */
 export type Culprits = readonly [Change, ...Change[]];

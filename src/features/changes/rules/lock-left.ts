@@ -13,7 +13,8 @@ import { asRequest, formatLockId, type Tracked, Tracker } from "../../locks/trac
 import type { Change } from "../change";
 import { isContentChanged } from "../compare";
 import type { Finding } from "../finding";
-import { buildFinding, formatItem, hasAny, nameItems, toSiblingKey } from "./evidence";
+import { formatItem } from "../names";
+import { buildFinding, hasAny, nameItems, toSiblingKey } from "./evidence";
 
 /** How long a lock is watched at least, so that a holder that is about to release it can do so. */
 const MIN_WATCH_MS = 2_000;

@@ -4,8 +4,8 @@ import { expiresAfterJob } from "../../../core/frameworks/bookkeeping";
 import { count, text } from "../../../core/text";
 import type { Change, MarkedItem } from "../change";
 import type { Finding, FindingItem } from "../finding";
-import { findStablePart, toPattern } from "../names";
-import { buildFinding, formatName, hasAny, isNearlyAll, nameItems, toSiblingKey } from "./evidence";
+import { findStablePart, formatName, toPattern } from "../names";
+import { buildFinding, hasAny, isNearlyAll, nameItems, toSiblingKey } from "./evidence";
 import { describeStart, MIN_NAMED_SIBLINGS, toNamedPattern, toNeighborPattern, toOwnerPattern } from "./named-siblings";
 
 interface Tally {

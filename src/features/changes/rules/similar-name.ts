@@ -5,8 +5,8 @@ import { MAX_NAME_LENGTH } from "../../../core/names/nearest-name";
 import { plural } from "../../../core/text";
 import { type Change, cacheByTopic, type MarkedItem } from "../change";
 import type { Finding } from "../finding";
-import { splitName } from "../names";
-import { buildFinding, findLiteral, formatName, hasAny, isKey, MIN_SIBLINGS } from "./evidence";
+import { formatName, isKey, splitName } from "../names";
+import { buildFinding, findLiteral, hasAny, MIN_SIBLINGS } from "./evidence";
 import { isTypo, toLetters } from "./typo";
 
 /** A level with more names holds data, such as user names, and is not examined. This also bounds the memory. */

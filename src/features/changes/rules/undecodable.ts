@@ -2,27 +2,8 @@ import { getOrCreate } from "../../../core/collections/group-by";
 import { type Text, text } from "../../../core/text";
 import type { Change } from "../change";
 import type { Finding } from "../finding";
+import type { ValueFormat } from "../formats";
 import { buildFinding, hasAny, isNearlyAll, nameItems } from "./evidence";
-
-/** What the decoders have found out about a value. */
-export interface ValueFormat {
-  /**
-   * - "json": an object or an array; "scalar": a number, a boolean, a quoted string, or a placeholder such as `PENDING`.
-   * - "junk": what a program prints for a missing value, such as `undefined`.
-   * - "serialized": the format of a serializer, which `id` names; "binary": unknown bytes.
-   */
-  readonly kind: "json" | "scalar" | "junk" | "text" | "serialized" | "binary" | "malformed";
-  /** equal for the same format, whatever its compression */
-  readonly id: string;
-  /** the name of the format, or why the value is malformed */
-  readonly title: Text;
-  /** of "serialized": every intact value of this format is recognized, so unknown bytes are not of it */
-  readonly isAlwaysRecognized?: boolean;
-  /** of "binary": it may be serialized, but its schema is missing or it exceeds a limit */
-  readonly isUncertain?: boolean;
-  /** of "binary": it is compressed, and its content is unknown */
-  readonly mayBeJson?: boolean;
-}
 
 export interface WrittenValue {
   readonly change: Change;

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { Connection } from "../../../../src/core/contract/system";
 import { gapText } from "../../../../src/core/coverage";
 import { MarkBudget } from "../../../../src/features/changes/copy";
-import { takeLogMark } from "../../../../src/observer/changes/log-mark";
+import { takeLogMark } from "../../../../src/features/changes/marks/log-mark";
 import type { CallContext } from "../../../../src/systems/kafka/call-context";
 import { kafkaChanges } from "../../../../src/systems/kafka/changes/source";
 import { ErrorCode } from "../../../../src/systems/kafka/client/protocol/errors";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { decodedLine } from "../../../../src/core/values/decoded-json";
 import { parseJson } from "../../../../src/decoders/values/json";
 import type { Change } from "../../../../src/features/changes/change";
-import { hasValue } from "../../../../src/observer/changes/change-values";
+import { hasValue } from "../../../../src/features/changes/change-values";
 import { toPlainValues } from "../../../../src/vscode/panels/pages/changes/plain-values";
 
 function show(type: string, json: string) {

@@ -8,9 +8,9 @@ import type { Decoded } from "../../../../core/values/decoded";
 import { decodedJson } from "../../../../core/values/decoded-json";
 import type { Change } from "../../change";
 import type { Finding } from "../../finding";
-import { toPattern } from "../../names";
+import { formatName, toPattern } from "../../names";
 import { countArrivals, countGrowth, readCounters } from "../../queue-counters";
-import { buildFinding, type Culprits, formatName } from "../evidence";
+import { buildFinding, type Culprits } from "../evidence";
 import type { StoredError } from "./stored-error";
 
 /** The types that hold messages. A hash or a set under such a name may be statistics or an index. */

@@ -3,7 +3,7 @@ import { findRootCause } from "../../../../core/frameworks/stack-traces";
 import { count, joinSentences, text } from "../../../../core/text";
 import type { Change } from "../../change";
 import type { Finding } from "../../finding";
-import { formatName } from "../evidence";
+import { formatName } from "../../names";
 import { formatError } from "./dead-letter";
 
 export interface StatusRecord extends ConnectStatus {

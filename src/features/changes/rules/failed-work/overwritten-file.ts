@@ -2,8 +2,8 @@ import { isTaskOutput } from "../../../../core/frameworks/hadoop-output";
 import { count, plural } from "../../../../core/text";
 import { type FileChange, splitLines } from "../../file-change";
 import type { Finding } from "../../finding";
-import { toPattern } from "../../names";
-import { buildFinding, formatItem, hasAny, MIN_SIBLINGS } from "../evidence";
+import { formatItem, toPattern } from "../../names";
+import { buildFinding, hasAny, MIN_SIBLINGS } from "../evidence";
 
 /** A file that always has the latest batch keeps about its length, so the new rows must be clearly fewer. */
 const MAX_ROW_RATIO = 0.75;

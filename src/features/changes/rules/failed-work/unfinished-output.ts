@@ -15,8 +15,8 @@ import { count, joinSentences, plural, type Text, text } from "../../../../core/
 import type { MarkedItem } from "../../change";
 import { type FileChange, hasSameContent } from "../../file-change";
 import type { Finding } from "../../finding";
-import { findStablePart, toPattern } from "../../names";
-import { formatName, hasAny, nameItems } from "../evidence";
+import { findStablePart, formatName, toPattern } from "../../names";
+import { hasAny, nameItems } from "../evidence";
 
 const { basename, dirname, extname } = posix;
 

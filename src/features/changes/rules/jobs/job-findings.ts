@@ -3,8 +3,8 @@ import type { Job, JobState } from "../../../../core/contract/job-queues";
 import { findRootCause } from "../../../../core/frameworks/stack-traces";
 import { joinSentences, type Text, text } from "../../../../core/text";
 import type { Finding, RuleId } from "../../finding";
+import { formatName } from "../../names";
 import { countJobs, formatQueueName } from "../../queue-activity";
-import { formatName } from "../evidence";
 import { formatError } from "../failed-work/dead-letter";
 import { hasWorkers, type QueueRun, toKeyId, wasServed } from "./queue-run";
 

@@ -1,7 +1,7 @@
 import { text, verbatim } from "../../../../core/text";
 import type { Change, MarkedItem } from "../../change";
 import { describeContrast } from "../../field-types";
-import { isKey } from "../evidence";
+import { isKey } from "../../names";
 import { MIN_NAMED_SIBLINGS } from "../named-siblings";
 import type { Fault } from "./siblings";
 

@@ -4,9 +4,9 @@ import { isBookkeepingName } from "../../../../core/frameworks/bookkeeping";
 import { text, verbatim } from "../../../../core/text";
 import { type Change, cacheByTopic, type MarkedItem } from "../../change";
 import type { Finding } from "../../finding";
-import { findStablePart, toPattern } from "../../names";
+import { findStablePart, formatName, isKey, toPattern } from "../../names";
 import { findPlaceholder, type Placeholder } from "../../placeholders";
-import { buildFinding, formatName, hasAny, isKey, MIN_SIBLINGS, nameItems } from "../evidence";
+import { buildFinding, hasAny, MIN_SIBLINGS, nameItems } from "../evidence";
 import type { Symptom } from "./siblings";
 
 /** The names that begin alike, up to their placeholder. */

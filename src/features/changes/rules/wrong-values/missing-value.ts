@@ -2,8 +2,9 @@ import { getOrCreate, largestGroup } from "../../../../core/collections/group-by
 import { quote } from "../../../../core/failure";
 import { isIdentifier } from "../../../../core/names/name-patterns";
 import { type Text, text } from "../../../../core/text";
+import { formatName } from "../../names";
 import { findPrintedForm, type Placeholder } from "../../placeholders";
-import { formatName, MIN_SIBLINGS } from "../evidence";
+import { MIN_SIBLINGS } from "../evidence";
 import { type Cell, FIELD_NAME, KEY } from "./flat-value";
 import { type Fault, listChanges, type Siblings, type Sides, toWords } from "./siblings";
 

@@ -5,7 +5,7 @@ import { quote } from "../../../../core/failure";
 import { joinWithComma, type Text, text, verbatim } from "../../../../core/text";
 import type { Change } from "../../change";
 import type { RuleId } from "../../finding";
-import { formatName } from "../evidence";
+import { formatName } from "../../names";
 import { type Cell, FIELD_NAME, type FlatValue, KEY, SCORE, TIMESTAMP } from "./flat-value";
 
 /** The time in which the run wrote, in milliseconds since 1970. */

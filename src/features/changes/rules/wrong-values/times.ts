@@ -1,23 +1,10 @@
 // Points in time as programs store them.
 
-import { text } from "../../../../core/text";
 import { DAY_MS } from "../../../../core/time-units";
+import { findUnit } from "../../../../core/values/epoch-units";
 import type { Cell } from "./flat-value";
 
 export const YEAR = 365 * DAY_MS;
-
-const UNITS = [
-  { id: "s", ms: 1_000, title: text("in seconds") },
-  { id: "ms", ms: 1, title: text("in milliseconds") },
-  { id: "us", ms: 1e-3, title: text("in microseconds") },
-  { id: "ns", ms: 1e-6, title: text("in nanoseconds") },
-] as const;
-
-export type TimeUnit = (typeof UNITS)[number];
-
-/** The unit in which a number is a time within ten years of now. */
-export const findUnit = (amount: number, now: number): TimeUnit | undefined =>
-  amount > 1e9 ? UNITS.find(({ ms }) => Math.abs(amount * ms - now) < 10 * YEAR) : undefined;
 
 export const isDate = ({ type }: Cell): boolean => type === "date" || type === "dateText";
 

@@ -1,12 +1,13 @@
 import { largestGroup } from "../../../../core/collections/group-by";
 import { text } from "../../../../core/text";
 import { MINUTE_MS } from "../../../../core/time-units";
+import { findUnit } from "../../../../core/values/epoch-units";
 import { describeContrast } from "../../field-types";
 import { MIN_SIBLINGS } from "../evidence";
 import { type Cell, FIELD_NAME, type FlatValue, KEY, TIMESTAMP } from "./flat-value";
 import { isOtherSchema } from "./kinds";
 import { type Fault, listChanges, listOwners, nameFields, type Siblings, type Sides } from "./siblings";
-import { findUnit, isDate, isTime, readAmount, readTime } from "./times";
+import { isDate, isTime, readAmount, readTime } from "./times";
 
 const MAX_PAIRED_FIELDS = 4;
 

@@ -1,14 +1,14 @@
 import { clip, shown } from "../../../../core/bytes";
 import { count, size, type Text, text, verbatim } from "../../../../core/text";
 import type { Change, Side } from "../../../../features/changes/change";
+import { type ChangeValues, hasValue } from "../../../../features/changes/change-values";
 import type { Consumption } from "../../../../features/changes/consumption";
 import type { FieldSummary } from "../../../../features/changes/fields";
 import { getListedKind } from "../../../../features/changes/groups";
+import type { Hint } from "../../../../features/changes/hints";
 import type { JudgedFinding } from "../../../../features/changes/judge";
 import { diffSides } from "../../../../features/changes/scores";
 import { CHANGE_RULES } from "../../../../features/rules/catalog";
-import { type ChangeValues, hasValue } from "../../../../observer/changes/change-values";
-import type { Hint } from "../../../../observer/changes/hints";
 import type { Section, Sentence } from "../../../../webview/panel/protocol/sections";
 import type { Details } from "../../frame/kind";
 import { MAX_CODE_LENGTH, type TableWriter } from "../../frame/table-writer";

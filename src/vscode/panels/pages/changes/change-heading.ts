@@ -1,11 +1,11 @@
 // The top of the Changes panel: the run's name, its facts, the next step, and the tabs.
 import { count, plural, type Text, text, time, verbatim } from "../../../../core/text";
+import { formatPlaces } from "../../../../core/wording/place-names";
 import { countEarlier, listOpenFindings } from "../../../../features/changes/earlier-findings";
 import { sumExcluded } from "../../../../features/changes/exclusion";
-import { listShownGaps } from "../../../../observer/changes/current-mark";
-import { formatPlaces } from "../../../../observer/changes/place-names";
-import type { LastResult } from "../../../../observer/runs/last-result";
-import { countKinds } from "../../../../observer/runs/mark-summary";
+import { listShownGaps } from "../../../../features/changes/runs/current-mark";
+import type { LastResult } from "../../../../features/changes/runs/last-result";
+import { countKinds } from "../../../../features/changes/runs/mark-summary";
 import type { Action, Fact, Heading, Tabs } from "../../../../webview/shared/heading";
 import { isTrouble, type TableWriter } from "../../frame/table-writer";
 import { ROWS_TAB, type RunContext, type ShownState, SUMMARY_TAB } from "./run-context";

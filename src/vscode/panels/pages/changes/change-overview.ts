@@ -3,11 +3,11 @@
 import { clip } from "../../../../core/bytes";
 import { count, joinSentences, joinWithComma, plural, type Text, text } from "../../../../core/text";
 import { abbreviateNames, MAX_NAMES } from "../../../../core/wording/abbreviate-names";
+import { formatPlace, formatPlaces } from "../../../../core/wording/place-names";
 import { type CountedFailure, describeFailure } from "../../../../features/changes/failed-commands";
 import { type ChangeGroup, countMade, type GroupedReport, LISTED_KINDS } from "../../../../features/changes/groups";
 import type { JudgedReport } from "../../../../features/changes/judge";
-import { formatPlace, formatPlaces } from "../../../../observer/changes/place-names";
-import { listRunDifferences } from "../../../../observer/runs/last-result";
+import { listRunDifferences } from "../../../../features/changes/runs/last-result";
 import type { Block, Overview } from "../../../../webview/panel/protocol/overview";
 import type { Sentence } from "../../../../webview/panel/protocol/sections";
 import type { TableWriter } from "../../frame/table-writer";

@@ -11,8 +11,8 @@ import {
   getListedKind,
   LISTED_KINDS,
 } from "../../../../features/changes/groups";
+import type { Hint } from "../../../../features/changes/hints";
 import { describeJobCounts, formatQueueName, type QueueActivity } from "../../../../features/changes/queue-activity";
-import type { Hint } from "../../../../observer/changes/hints";
 import type { Sentence } from "../../../../webview/panel/protocol/sections";
 import type { Facet, Row } from "../../../../webview/panel/protocol/table";
 import type { FrameParts, PageRow } from "../../frame/kind";

@@ -5,14 +5,14 @@ import { type Address, formatAddress } from "../../../../core/address";
 import { clip, shown } from "../../../../core/bytes";
 import type { ItemState } from "../../../../core/contract/changes";
 import { count, duration, type Text, text, verbatim } from "../../../../core/text";
+import { roundDuration } from "../../../../core/wording/round-duration";
 import type { Change } from "../../../../features/changes/change";
+import { type ChangeValue, type ChangeValues, hasValue } from "../../../../features/changes/change-values";
 import { type Field, formatField, formatFieldChange } from "../../../../features/changes/fields";
 import { type ChangeGroup, type KindCounts, LISTED_KINDS, type ListedKind } from "../../../../features/changes/groups";
+import { type Hint, listAllFields } from "../../../../features/changes/hints";
 import { formatQueueName } from "../../../../features/changes/queue-activity";
-import { roundDuration } from "../../../../features/changes/round-duration";
 import { diffSides } from "../../../../features/changes/scores";
-import { type ChangeValue, type ChangeValues, hasValue } from "../../../../observer/changes/change-values";
-import { type Hint, listAllFields } from "../../../../observer/changes/hints";
 import type { TableWriter } from "../../frame/table-writer";
 
 export const KINDS: Readonly<

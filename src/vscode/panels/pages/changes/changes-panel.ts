@@ -4,14 +4,12 @@ import { Failure } from "../../../../core/failure";
 import { type LocaleContext, type Text, text } from "../../../../core/text";
 import type { RunShapes } from "../../../../features/changes/baseline/run-shapes";
 import type { Change } from "../../../../features/changes/change";
+import type { ChangeValues } from "../../../../features/changes/change-values";
 import { findGroupPlace } from "../../../../features/changes/exclusion";
 import type { Finding } from "../../../../features/changes/finding";
-import { findStablePart } from "../../../../features/changes/names";
-import { isKey } from "../../../../features/changes/rules/evidence";
-import { MIN_NAMED_SIBLINGS, toNamedPattern } from "../../../../features/changes/rules/named-siblings";
+import { findSearchText } from "../../../../features/changes/groups";
+import type { MarkState } from "../../../../features/changes/runs/current-mark";
 import type { MonitorState, SubscribeOptions } from "../../../../features/subscription";
-import type { ChangeValues } from "../../../../observer/changes/change-values";
-import type { MarkState } from "../../../../observer/changes/current-mark";
 import type { ExportedRows } from "../../../../observer/exports/exported-rows";
 import type { Choices } from "../../../../webview/panel/protocol/messages";
 import type { Row } from "../../../../webview/panel/protocol/table";
@@ -234,14 +232,7 @@ export class ChangesPanel<M extends ShownMark> implements PanelKind<MarkState<M>
     if (!view || !target || !state) return;
     const { change, group } = target;
     if (action === "showGroup") return host.narrow({ facets: { group: [group.id] } });
-    if (action === "find") {
-      const { name, first, changes, queue } = group.group;
-      if (queue) return host.findInWorkspace(queue.name ?? queue.library);
-      // Among many such keys, the last word of `wallet:eve` is data that no code contains.
-      if (change && changes.length >= MIN_NAMED_SIBLINGS && isKey(change.name) && toNamedPattern(change.name))
-        return host.findInWorkspace(name);
-      return host.findInWorkspace(findStablePart(change?.name ?? { ...first.name, path: name || first.name.path }));
-    }
+    if (action === "find") return host.findInWorkspace(findSearchText(group.group, change));
     if (!change) return;
     if (action !== "diff" && action !== "value") return host.actOnChange(action, change);
     const write = new TableWriter(reader);

@@ -1,7 +1,7 @@
 // The block that says how this run differs from the previous one.
 import { count, plural, type Text, text } from "../../../../core/text";
 import type { RunComparison } from "../../../../features/changes/baseline/compare-run";
-import type { ListedDifferences, PatternLines } from "../../../../observer/runs/last-result";
+import type { ListedDifferences, PatternLines } from "../../../../features/changes/runs/last-result";
 import type { Block, OverviewLine } from "../../../../webview/panel/protocol/overview";
 import type { Sentence } from "../../../../webview/panel/protocol/sections";
 import type { TableWriter } from "../../frame/table-writer";

@@ -4,13 +4,17 @@ import { coverageWarning } from "../../../../core/coverage";
 import { isFailure } from "../../../../core/failure";
 import { text } from "../../../../core/text";
 import type { JudgedReport } from "../../../../features/changes/judge";
-import { readValues } from "../../../../observer/changes/change-values";
-import { CurrentMark, listShownGaps, type MarkState, type RunState } from "../../../../observer/changes/current-mark";
-import type { Mark } from "../../../../observer/changes/mark";
+import type { Mark, MarkOptions } from "../../../../features/changes/mark";
+import {
+  CurrentMark,
+  listShownGaps,
+  type MarkState,
+  type RunState,
+} from "../../../../features/changes/runs/current-mark";
+import type { NamedRun } from "../../../../features/changes/runs/last-result";
 import { listMarkedPlaces, withoutNested } from "../../../../observer/changes/marked-places";
-import { type MarkOptions, takeMark } from "../../../../observer/changes/take-mark";
+import { takeMark } from "../../../../observer/changes/take-mark";
 import type { Observer } from "../../../../observer/observer";
-import type { NamedRun } from "../../../../observer/runs/last-result";
 import { formatPlaceEntry, parsePlace, readRunPlace } from "../../../../observer/runs/run-places";
 import { addressOfTarget, pickProfile, type Target } from "../../../command-kit/command";
 import { notify } from "../../../dialogs";
@@ -89,7 +93,7 @@ export class EditorMark implements Disposable {
     this.memory = new RunMemory(host, this.current, (mark) => this.getRun(mark));
     const panel = new ChangesPanel<Mark>({
       current: this.current,
-      readValues: (mark, change, signal) => readValues(observer, mark, change, signal),
+      readValues: (mark, change, signal) => mark.createReader()(change, signal),
       mark: () => this.showFailureInPanel(this.markAgain()),
       refresh: () =>
         this.showFailureInPanel(this.wasMarking && this.current.state.failure ? this.markAgain() : this.showChanges()),

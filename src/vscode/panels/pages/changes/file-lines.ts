@@ -1,7 +1,7 @@
 // The lines of a small text file, which the panel shows instead of its metadata.
 import { text } from "../../../../core/text";
+import type { ChangeValue, ChangeValues } from "../../../../features/changes/change-values";
 import { type FileChange, splitLines } from "../../../../features/changes/file-change";
-import type { ChangeValue, ChangeValues } from "../../../../observer/changes/change-values";
 
 const toValue = (content: string): ChangeValue => ({
   value: splitLines(content),

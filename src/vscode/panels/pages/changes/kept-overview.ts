@@ -1,7 +1,7 @@
 // Both tabs after a reload, when only the stored result is left.
 import { plural, type Text, text } from "../../../../core/text";
+import type { LastResult } from "../../../../features/changes/runs/last-result";
 import { CHANGE_RULES } from "../../../../features/rules/catalog";
-import type { LastResult } from "../../../../observer/runs/last-result";
 import type { Block, Overview } from "../../../../webview/panel/protocol/overview";
 import type { Sentence } from "../../../../webview/panel/protocol/sections";
 import type { TableWriter } from "../../frame/table-writer";

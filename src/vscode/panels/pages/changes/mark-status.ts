@@ -1,7 +1,7 @@
 import { type Disposable, l10n, StatusBarAlignment } from "vscode";
 import { count } from "../../../../core/text";
-import type { CurrentMark } from "../../../../observer/changes/current-mark";
-import { summarizeMark } from "../../../../observer/runs/mark-summary";
+import type { CurrentMark } from "../../../../features/changes/runs/current-mark";
+import { summarizeMark } from "../../../../features/changes/runs/mark-summary";
 import { localize } from "../../../localize";
 import { SECTION } from "../../../settings";
 import { StatusItem } from "../../../status-item";

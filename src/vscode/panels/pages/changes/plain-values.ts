@@ -2,7 +2,7 @@
 import { type Decoded, Tagged } from "../../../../core/values/decoded";
 import { decodedJson } from "../../../../core/values/decoded-json";
 import type { Change, Side } from "../../../../features/changes/change";
-import { type ChangeValues, hasValue } from "../../../../observer/changes/change-values";
+import { type ChangeValues, hasValue } from "../../../../features/changes/change-values";
 
 /** The types whose generated document wraps a member that holds JSON, and the number of levels above such a member. */
 const MEMBER_DEPTHS: Readonly<Record<string, number>> = { list: 1, set: 1, hash: 1, zset: 2, stream: 3 };

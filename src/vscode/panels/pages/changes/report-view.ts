@@ -3,18 +3,18 @@ import { hasCode } from "../../../../core/failure";
 import type { Text } from "../../../../core/text";
 import { compareRun, type RunComparison } from "../../../../features/changes/baseline/compare-run";
 import type { Change } from "../../../../features/changes/change";
+import type { ChangeValues, ReadValues } from "../../../../features/changes/change-values";
 import { listOpenFindings } from "../../../../features/changes/earlier-findings";
 import { summarizeFields } from "../../../../features/changes/fields";
 import { type GroupedReport, groupChanges } from "../../../../features/changes/groups";
-import type { JudgedReport } from "../../../../features/changes/judge";
-import type { ChangeValues, ReadValues } from "../../../../observer/changes/change-values";
 import {
   examineChanges,
   findHints,
   type Hint,
   type HintSource,
   type ReportHints,
-} from "../../../../observer/changes/hints";
+} from "../../../../features/changes/hints";
+import type { JudgedReport } from "../../../../features/changes/judge";
 import type { Choices } from "../../../../webview/panel/protocol/messages";
 import type { GroupFields } from "./change-details";
 import { MORE } from "./change-rows";

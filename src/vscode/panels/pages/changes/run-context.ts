@@ -1,7 +1,7 @@
-import type { MarkState } from "../../../../observer/changes/current-mark";
-import type { Mark } from "../../../../observer/changes/mark";
-import type { SeenBusyPlace } from "../../../../observer/runs/busy-watch";
-import type { LastResult, NamedRun } from "../../../../observer/runs/last-result";
+import type { Mark } from "../../../../features/changes/mark";
+import type { SeenBusyPlace } from "../../../../features/changes/runs/busy-watch";
+import type { MarkState } from "../../../../features/changes/runs/current-mark";
+import type { LastResult, NamedRun } from "../../../../features/changes/runs/last-result";
 
 /** The state, with as much of its mark as the panel shows. */
 export type ShownState = MarkState<Pick<Mark, "takenAt" | "places" | "coverage">>;

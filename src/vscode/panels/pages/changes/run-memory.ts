@@ -1,13 +1,18 @@
 import { LAST_RESULT_KEY } from "../../../../connections/stored";
 import { connectionAddress, containsAddress, parseAddress } from "../../../../core/address";
 import { pause } from "../../../../core/deadline";
+import { formatPlace } from "../../../../core/wording/place-names";
 import type { JudgedReport } from "../../../../features/changes/judge";
-import type { CurrentMark } from "../../../../observer/changes/current-mark";
-import type { Mark } from "../../../../observer/changes/mark";
-import { formatPlace } from "../../../../observer/changes/place-names";
+import type { Mark } from "../../../../features/changes/mark";
+import { BusyWatch } from "../../../../features/changes/runs/busy-watch";
+import type { CurrentMark } from "../../../../features/changes/runs/current-mark";
+import {
+  type LastResult,
+  type NamedRun,
+  readLastResult,
+  toLastResult,
+} from "../../../../features/changes/runs/last-result";
 import { canSaveCheckpoint } from "../../../../observer/checkpoints/offers";
-import { BusyWatch } from "../../../../observer/runs/busy-watch";
-import { type LastResult, type NamedRun, readLastResult, toLastResult } from "../../../../observer/runs/last-result";
 import { findSystem } from "../../../../systems/index";
 import { localize } from "../../../localize";
 import { report } from "../../../notifications";

@@ -3,6 +3,7 @@ import { inSlices, TimeSlice } from "../../../../core/deadline";
 import { matcher } from "../../../../core/names/matcher";
 import { findExample, type RunComparison } from "../../../../features/changes/baseline/compare-run";
 import type { Change } from "../../../../features/changes/change";
+import { hasValue, type ReadValues } from "../../../../features/changes/change-values";
 import { formatField } from "../../../../features/changes/fields";
 import {
   type ChangeGroup,
@@ -11,9 +12,8 @@ import {
   getListedKind,
   type KindCounts,
 } from "../../../../features/changes/groups";
+import { type Hint, listAllFields, type ReportHints } from "../../../../features/changes/hints";
 import type { JudgedFinding } from "../../../../features/changes/judge";
-import { hasValue, type ReadValues } from "../../../../observer/changes/change-values";
-import { type Hint, listAllFields, type ReportHints } from "../../../../observer/changes/hints";
 import type { Choices } from "../../../../webview/panel/protocol/messages";
 import { findReadableKey, formatName, toGroupId, toRowId } from "./change-texts";
 import { toDifferenceId } from "./difference-lines";

@@ -5,7 +5,7 @@ import { getOrCreate } from "../../../../core/collections/group-by";
 import { withDeadline } from "../../../../core/deadline";
 import { orFailure } from "../../../../core/failure";
 import { type Text, text, verbatim } from "../../../../core/text";
-import type { MarkOptions } from "../../../../observer/changes/take-mark";
+import type { MarkOptions } from "../../../../features/changes/mark";
 import { MAX_DELAY_MS } from "../../../../observer/runs/debug-runs";
 import { findSystem } from "../../../../systems/index";
 import { escapeMarkup } from "../../../escape-markup";

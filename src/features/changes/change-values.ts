@@ -1,0 +1,35 @@
+import type { Text } from "../../core/text";
+import type { Decoded } from "../../core/values/decoded";
+import type { Change, Side } from "./change";
+import type { PlaceMark } from "./marks/place-mark";
+
+/** The decoded value of one side of a change. */
+export interface ChangeValue {
+  readonly value: Decoded;
+  readonly record?: {
+    readonly key: Decoded;
+    readonly headers: readonly (readonly [Decoded, Decoded])[];
+    /** key, value and headers together */
+    readonly whole: Decoded;
+  };
+  /** what it leaves out, or what could not be decoded */
+  readonly notes: readonly Text[];
+  /** as an editor shows it */
+  format(localize: (message: Text) => string): { readonly content: string; readonly isJson: boolean };
+}
+
+/** Why a side has no value. */
+export interface MissingValue {
+  readonly why: Text;
+}
+
+/** A side is absent if the item did not exist then. */
+export type ChangeValues = Partial<Record<Side, ChangeValue | MissingValue>>;
+
+export type ReadValues = (change: Change, signal: AbortSignal) => Promise<ChangeValues>;
+
+export const hasValue = (side: ChangeValue | MissingValue | undefined): side is ChangeValue =>
+  side !== undefined && "value" in side;
+
+/** What decoding needs of a mark. */
+export type MarkedDocuments = Pick<PlaceMark, "readDocument">;

@@ -1,0 +1,172 @@
+import { randomBytes } from "node:crypto";
+import type { Address } from "../../core/address";
+import { same } from "../../core/collections/same";
+import type { Coverage } from "../../core/contract/coverage";
+import type { DocumentPart } from "../../core/contract/document";
+import { coverageOf, uniteGaps } from "../../core/coverage";
+import { throwIfAborted } from "../../core/deadline";
+import { errorMessage, type Failure, isFailure, orFailure } from "../../core/failure";
+import { type Text, text } from "../../core/text";
+import type { Mask } from "../masking/mask";
+import { readShapes } from "./baseline/read-shapes";
+import { type Change, MAX_CHANGES, type Side } from "./change";
+import type { ReadValues } from "./change-values";
+import { CHECKS } from "./checks/check-list";
+import { CheckedPlace, type Marked, type ProgramState } from "./checks/checked-place";
+import { PreviousRuns } from "./history/previous-runs";
+import { RunHistory } from "./history/run-history";
+import type { ChangesHost } from "./host";
+import { type CheckedReport, type JudgedReport, judgeReport } from "./judge";
+import type { ErrorCounter } from "./marks/error-counter";
+import type { PlaceMark } from "./marks/place-mark";
+import { type ReadingListener, startReading, sumCoverage } from "./marks/reading";
+import { narrowReport } from "./narrow";
+
+export interface MarkOptions extends ReadingListener {
+  /** Decides whether the values of a place are read although that leaves the given trace. */
+  allowTrace(place: Address, trace: Text): boolean | Promise<boolean>;
+  /** says how to allow a trace that was refused; absent: with the option of the API */
+  readonly traceFix?: Text;
+  /** milliseconds after which the mark is ready in any case; what was not read by then is a gap */
+  readonly timeLimit?: number;
+  /** milliseconds of `timeLimit` that the caller has used up */
+  readonly timeSpent?: number;
+  /** Returns why a place must not be read, which makes it a gap. */
+  refuse?(place: Address): Failure | undefined;
+}
+
+export interface CompareOptions extends ProgramState, ReadingListener {
+  /** Gets the report before it has all findings, since some rules wait for a few seconds. */
+  onPartial?(report: JudgedReport): void;
+  /** If set, the report has the shape of the run, for which all new values are decoded once more. */
+  readonly shapes?: ShapeOptions;
+  /** True: no program ran since the mark, so the findings of runs are neither checked again nor replaced. */
+  readonly isBackground?: boolean;
+}
+
+export interface ShapeOptions {
+  /** Names the launch or task. Its previous run is then added to the report, and this one is kept for the next. */
+  readonly runName?: string;
+  readonly mask?: Mask;
+}
+
+const FINDING_CHECKS = CHECKS.filter(({ isStrictOnly }) => !isStrictOnly);
+const WARNING_CHECKS = CHECKS.filter(({ isStrictOnly }) => isStrictOnly);
+
+/** The state of some places at one moment. It lives in memory, for as long as something refers to it. */
+export class Mark {
+  /** Random, so that an ID from another window or process never names a different mark. */
+  readonly id = randomBytes(6).toString("hex");
+  private readonly history: RunHistory;
+  private readonly previousRuns: PreviousRuns;
+
+  /** @param takenAt milliseconds since 1970 */
+  constructor(
+    readonly takenAt: number,
+    readonly places: readonly Address[],
+    readonly coverage: Coverage,
+    private readonly marked: readonly Marked[],
+    private readonly host: ChangesHost,
+    private readonly errors: ErrorCounter,
+  ) {
+    this.history = new RunHistory(
+      host,
+      marked.map(({ mark }) => mark.address),
+    );
+    this.previousRuns = new PreviousRuns(host, places);
+  }
+
+  /** Those of the places that could be marked. */
+  get placeMarks(): readonly PlaceMark[] {
+    return this.marked.map(({ mark }) => mark);
+  }
+
+  /** Reads what has changed since the mark, by anyone, and applies the rules. A place that fails is a gap. */
+  async compare(options: CompareOptions, signal: AbortSignal): Promise<JudgedReport> {
+    const comparedAt = Date.now();
+    const reading = startReading(options, MAX_CHANGES, signal);
+    const places = await Promise.all(
+      this.marked.map(async (marked) => {
+        const result = await marked.mark.compare(reading).catch(orFailure(signal));
+        if (!isFailure(result)) marked.names?.addChanges(result.changes, comparedAt);
+        const place = new CheckedPlace(marked, result);
+        await place.checkJobs(options, signal);
+        return place;
+      }),
+    );
+    const reachable = places.flatMap(({ hasFailed, mark }) => (hasFailed ? [] : mark.address));
+    const failedCommands = await this.errors.compare(reachable, signal);
+    throwIfAborted(signal);
+    const changes = ([] as Change[]).concat(...places.map((place) => place.changes));
+    const buildReport = (history?: Partial<CheckedReport>): JudgedReport =>
+      judgeReport(
+        { comparedAt, changes, failedCommands, rechecked: [], ...this.sumResults(places), ...history },
+        this.host.readFindingSettings(),
+      );
+    const reportPartial = () => options.onPartial?.(buildReport());
+    reportPartial();
+    await Promise.all(places.map((place) => place.runChecks(options, reportPartial, signal)));
+    if (options.isPaused) return buildReport();
+    const history = options.isBackground ? {} : await this.history.update(places, signal);
+    const shapes = options.shapes && (await this.readShapes(places, comparedAt, options.shapes, signal));
+    return buildReport({ ...shapes, ...history });
+  }
+
+  /** The part of a report that is about one place. All gaps stay, and a finding keeps all its items. */
+  narrow(report: JudgedReport, place: Address): JudgedReport {
+    return judgeReport(narrowReport(report, place), this.host.readFindingSettings());
+  }
+
+  /** Returns a function that decodes changes of this mark. It keeps its decoder, so use it for one request only. */
+  createReader(mask?: Mask): ReadValues {
+    return this.host.createChangeReader(this, mask);
+  }
+
+  private async readShapes(
+    places: readonly CheckedPlace[],
+    comparedAt: number,
+    { runName, mask }: ShapeOptions,
+    signal: AbortSignal,
+  ): Promise<Pick<CheckedReport, "shapes" | "previousRun" | "storeProblem">> {
+    const shapes = await readShapes(this.host, this, places, { comparedAt, mask }, signal);
+    if (runName === undefined) return { shapes };
+    const storeProblem = await this.previousRuns.save(runName, shapes).then(
+      () => undefined,
+      (error: unknown) => text("This run could not be stored for a comparison with the next: {0}", errorMessage(error)),
+    );
+    return { shapes, previousRun: this.previousRuns.find(runName), storeProblem };
+  }
+
+  private sumResults(places: readonly CheckedPlace[]): Omit<CheckedReport, "comparedAt" | "changes" | "rechecked"> {
+    const addresses = places.map(({ mark }) => mark.address);
+    const sum = (getCoverage: (place: CheckedPlace) => Coverage) =>
+      sumCoverage(addresses, places.map(getCoverage), this.places.length > 1);
+    const { read, gaps } = sum((one) =>
+      coverageOf(one.coverage.read, ...one.coverage.gaps, ...one.list("gaps", FINDING_CHECKS)),
+    );
+    const ofWarnings = sum((one) => coverageOf(0, ...one.list("gaps", WARNING_CHECKS)));
+    return {
+      coverage: coverageOf(read, ...uniteGaps(this.coverage.gaps, gaps)),
+      found: CHECKS.flatMap((check) => places.flatMap((one) => one.list("findings", [check]))),
+      checked: [...new Set(CHECKS.flatMap((check) => places.flatMap((one) => one.list("applied", [check]))))],
+      consumed: places.flatMap((one) => one.list("consumed")),
+      queues: places.flatMap((one) => one.list("queues")),
+      caveats: [
+        ...new Set(places.flatMap(({ mark, changes }) => (changes.length ? mark.caveat : mark.blindSpot) ?? [])),
+      ],
+      unchecked: ofWarnings.gaps.filter(({ why }) => !gaps.some((other) => same(other.why, why))),
+    };
+  }
+
+  /** The value of a change as `decode` would have read it; undefined if it was not read or not kept. */
+  readDocument(change: Change, side: Side, signal: AbortSignal): Promise<DocumentPart | undefined> {
+    const [first, second] = this.marked;
+    if (first && !second) return first.mark.readDocument(change, side, signal);
+    const { profile, connection } = change.address;
+    // The places of one connection read documents alike.
+    const own = this.marked.find(
+      ({ mark }) => mark.address.profile === profile && mark.address.connection === connection,
+    );
+    return own?.mark.readDocument(change, side, signal) ?? Promise.resolve(undefined);
+  }
+}
