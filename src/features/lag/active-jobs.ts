@@ -1,5 +1,5 @@
 // Finds the jobs that a hung or dead worker holds. The counts of a queue do not show them while other workers go on.
-import type { JobPage, JobQueueSample, JobQueuesSample, JobRequest } from "../../core/contract/job-queues";
+import type { JobPage, JobQueueSample, JobQueueSource, JobQueuesSample } from "../../core/contract/job-queues";
 import { isFailure, orFailure } from "../../core/failure";
 import type { Limits } from "./facts";
 import type { ActiveJobFigures } from "./job-rows";
@@ -7,7 +7,7 @@ import type { ActiveJobFigures } from "./job-rows";
 /** Max queues whose active jobs are read in one refresh, and max jobs of each. */
 const [MAX_QUEUES, MAX_JOBS] = [10, 100];
 
-export type ReadJobs = (request: JobRequest, signal: AbortSignal) => Promise<JobPage>;
+export type ReadJobs = JobQueueSource["readJobs"];
 
 interface Reading {
   readonly takenAt: number;

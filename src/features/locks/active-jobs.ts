@@ -1,6 +1,7 @@
 import { bullmq } from "./conventions/job-locks";
+import { trackedKey } from "./identity";
 import { isThere, type SampledLock } from "./sampled-lock";
-import { type Tracked, type Tracker, trackedKey } from "./tracker";
+import type { Tracked, Tracker } from "./tracker";
 
 export interface ActiveJobs {
   /** The locks of active jobs, by `trackedKey`. */

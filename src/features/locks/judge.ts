@@ -7,6 +7,7 @@ import { type ActiveJobs, findActiveJobs } from "./active-jobs";
 import type { Reads } from "./convention";
 import { plainKey, unknownConvention } from "./conventions/string-locks";
 import type { HoldMemory, RememberedHold } from "./hold-memory";
+import { formatLockId, trackedKey } from "./identity";
 import { type LockHistory, noted, withoutExpiry } from "./lock-history";
 import { masterStatus, observe } from "./observe";
 import { type JudgedQueue, QueueDeadlocks } from "./queue-deadlocks";
@@ -24,7 +25,7 @@ import {
 import type { Sightings } from "./sightings";
 import { type LockSnapshot, type LockStatus, rankLock, type TimelineEntry } from "./snapshot";
 import { judge } from "./status";
-import { formatLockId, type Tracked, type Tracker, trackedKey } from "./tracker";
+import type { Tracked, Tracker } from "./tracker";
 import type { LockToJudge } from "./verdict";
 
 export interface LockToRead {

@@ -1,7 +1,7 @@
 import { shown } from "../../core/bytes";
 import { count, duration, type Text, text, verbatim } from "../../core/text";
+import { formatLockId } from "./identity";
 import type { Holder, LockStatus } from "./snapshot";
-import { formatLockId } from "./tracker";
 
 /** The name as the tree shows it, with the server if the lock exists on that one alone. */
 export function shortLockName({ id, name, database }: Pick<LockStatus, "id" | "name" | "database">): string {

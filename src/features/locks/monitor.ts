@@ -9,12 +9,13 @@ import { Monitor, type MonitorParts } from "../monitor";
 import { binary } from "./convention";
 import { selectConventions } from "./conventions";
 import type { HoldMemory } from "./hold-memory";
+import { formatLockId } from "./identity";
 import { LockJudge, type LockToRead } from "./judge";
 import { type Budget, LockSearch, type RunLocks } from "./lock-search";
 import type { Limits } from "./rules";
 import { type SightingMemory, Sightings } from "./sightings";
 import type { LockSnapshot } from "./snapshot";
-import { type Asked, asRequest, formatLockId, MAX_LOCKS, Tracker } from "./tracker";
+import { type Asked, asRequest, MAX_LOCKS, Tracker } from "./tracker";
 
 export interface LockMonitorParts extends Omit<MonitorParts<LockSnapshot>, "read"> {
   readonly run: RunLocks;

@@ -1,4 +1,3 @@
-import { segment } from "../../core/address";
 import { encodeUtf8 } from "../../core/bytes";
 import type { Entry, LockName, LockReads, LockSettings } from "../../core/contract/locks";
 import { globber } from "../../core/names/matcher";
@@ -7,6 +6,7 @@ import { binary, bytesOfBinary, type Convention, decimal, type Reads } from "./c
 import { CONVENTIONS, fallback, identifyLock, ownConventions, recogniseAmong } from "./conventions";
 import { bullmqQueue } from "./conventions/job-locks";
 import { redissonPermits } from "./conventions/redisson";
+import { formatLockId, trackedKey } from "./identity";
 import { isSideEntry, PassedNames } from "./scan-filter";
 import type { Confidence } from "./snapshot";
 
@@ -209,14 +209,6 @@ export class Tracker {
 /** Whether the profile or a program says that the name is a lock. */
 const isDeclared = ({ given, asked }: Pick<Tracked, "given" | "asked">): boolean =>
   given !== undefined && (asked === undefined || asked === "lock");
-
-/** Identifies a name in binary text within its connection. The separator is no character of binary text. */
-export const trackedKey = (name: string, database?: string): string =>
-  database === undefined ? name : `${database}›${name}`;
-
-/** The id of a lock's row. It is unique, since a segment has no slash. */
-export const formatLockId = ({ name, database }: LockName): string =>
-  database === undefined ? segment(name) : `${database}/${segment(name)}`;
 
 const bytesDiffer = ({ given = "", name }: Tracked): boolean => Buffer.from(given, "utf8").toString("latin1") !== name;
 

@@ -1,6 +1,6 @@
 import type { OpenedLock } from "../../core/contract/locks";
 import type { HoldMemory, RememberedHold } from "../../features/locks/hold-memory";
-import { trackedKey } from "../../features/locks/tracker";
+import { trackedKey } from "../../features/locks/identity";
 import type { ObserverHost } from "../host";
 import { HoldsFolder } from "./holds-folder";
 import { ANY_TOKEN, type HoldLimits, joinMemories, StoredHolds } from "./stored-holds";

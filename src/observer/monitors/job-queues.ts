@@ -15,8 +15,8 @@ import type {
 import type { Missing } from "../../core/contract/lag";
 import { Failure, isFailure, orFailure } from "../../core/failure";
 import { text } from "../../core/text";
-import { readJobList } from "../../features/lag/job-list";
-import { type JobListing, readJobPage } from "../../features/lag/job-pages";
+import { readJobList } from "../../features/jobs/job-list";
+import { type JobListing, readJobPage } from "../../features/jobs/job-pages";
 import type { ListRequest, RowList } from "../../features/lag/list-feed";
 
 /** How long one call continues the scan for job queues, since a program has no next refresh. */

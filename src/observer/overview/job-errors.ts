@@ -1,5 +1,5 @@
-import type { ReadJobs } from "../../features/lag/active-jobs";
-import { countCauses, type JobCause } from "../../features/lag/job-causes";
+import type { JobQueueSource } from "../../core/contract/job-queues";
+import { countCauses, type JobCause } from "../../features/jobs/job-causes";
 import { countFailedJobs } from "../../features/lag/job-rows";
 import type { LagSnapshot } from "../../features/lag/snapshot";
 
@@ -28,7 +28,7 @@ export class JobErrors {
   private readonly reads = new Map<string, { readonly failed: number; readonly at: number }>();
 
   constructor(
-    private readonly readJobs: ReadJobs,
+    private readonly readJobs: JobQueueSource["readJobs"],
     private readonly changed: () => void,
   ) {}
 

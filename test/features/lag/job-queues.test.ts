@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { root } from "../../../src/core/address";
 import type { Job, JobFigures, JobRequest } from "../../../src/core/contract/job-queues";
-import { readJobPage } from "../../../src/features/lag/job-pages";
+import { readJobPage } from "../../../src/features/jobs/job-pages";
 import { toJobRow } from "../../../src/features/lag/job-rows";
 import { LagMonitor } from "../../../src/features/lag/monitor";
 import { lagRecords } from "../../../src/observer/exports/lag-export";

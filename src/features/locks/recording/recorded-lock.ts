@@ -1,7 +1,7 @@
 // One name in one database, on all masters. Its latest holds stay open to correction, and older ones become figures.
 import type { LockName } from "../../../core/contract/locks";
 import { bytesOfBinary } from "../convention";
-import { formatLockId } from "../tracker";
+import { formatLockId } from "../identity";
 import { HoldFigures } from "./hold-figures";
 import { type Hold, type HoldNotice, isEstablished, measureHold, type Wait } from "./holds/hold";
 import type { KeyContext, KeyHolds } from "./holds/key-holds";

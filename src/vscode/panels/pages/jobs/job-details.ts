@@ -3,7 +3,7 @@ import type { Job } from "../../../../core/contract/job-queues";
 import { duration, type LocaleContext, plural, type Text, text, timestamp, verbatim } from "../../../../core/text";
 import type { Decoded } from "../../../../core/values/decoded";
 import { decodedJson } from "../../../../core/values/decoded-json";
-import { findLibraryFrames } from "../../../../features/lag/code-frames";
+import { findLibraryFrames } from "../../../../features/jobs/code-frames";
 import { findItem } from "../../../../features/lag/list-feed";
 import type { Section } from "../../../../webview/panel/protocol/sections";
 import { formatCell } from "../../frame/field-columns";

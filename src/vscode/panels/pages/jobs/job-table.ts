@@ -5,7 +5,7 @@ import { count, duration, plural, type Text, text, timestamp } from "../../../..
 import type { Decoded } from "../../../../core/values/decoded";
 import { decodedLine } from "../../../../core/values/decoded-json";
 import { inSense } from "../../../../core/wording/in-sense";
-import { countCauses, getCauseId } from "../../../../features/lag/job-causes";
+import { countCauses, getCauseId } from "../../../../features/jobs/job-causes";
 import { jobFigures } from "../../../../features/lag/job-rows";
 import type { RowList } from "../../../../features/lag/list-feed";
 import type { Cell, Column, Facet, Row } from "../../../../webview/panel/protocol/table";

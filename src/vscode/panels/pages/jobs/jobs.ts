@@ -3,7 +3,7 @@ import { type Address, child, connectionAddress } from "../../../../core/address
 import type { Job, JobChange, JobState } from "../../../../core/contract/job-queues";
 import { getWaitingKey, parseQueueId } from "../../../../core/frameworks/job-queues/queue-ids";
 import { text } from "../../../../core/text";
-import { chooseState, listQueues } from "../../../../features/lag/job-list";
+import { chooseState, listQueues } from "../../../../features/jobs/job-list";
 import { countFailedJobs, jobFigures } from "../../../../features/lag/job-rows";
 import { pickConnection } from "../../../command-kit/command";
 import { allowEditing } from "../../../edits/allow-editing";

@@ -3,7 +3,7 @@ import { l10n, Range, type Uri, ViewColumn, window, workspace } from "vscode";
 import { BoundedMap } from "../../../../core/collections/bounded-map";
 import { getOrCreate } from "../../../../core/collections/group-by";
 import { Listeners } from "../../../../core/collections/listeners";
-import { findCodeFrames, matchFiles } from "../../../../features/lag/code-frames";
+import { findCodeFrames, matchFiles } from "../../../../features/jobs/code-frames";
 
 const MAX_NAMES = 50;
 const MAX_FILES = 2_000;

@@ -6,7 +6,7 @@ import { root } from "../../../../../src/core/address";
 import type { Job, JobState } from "../../../../../src/core/contract/job-queues";
 import type { PendingRow } from "../../../../../src/core/contract/pending";
 import { english } from "../../../../../src/core/text";
-import { chooseState, listQueues, readJobList } from "../../../../../src/features/lag/job-list";
+import { chooseState, listQueues, readJobList } from "../../../../../src/features/jobs/job-list";
 import { jobFigures } from "../../../../../src/features/lag/job-rows";
 import { ListFeed, type ListSnapshot, type ListSource } from "../../../../../src/features/lag/list-feed";
 import type { LagService } from "../../../../../src/observer/monitors/lag-service";

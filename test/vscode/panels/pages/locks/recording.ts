@@ -1,12 +1,12 @@
 import { encodeUtf8 } from "../../../../../src/core/bytes";
 import { verbatim } from "../../../../../src/core/text";
+import { formatLockId } from "../../../../../src/features/locks/identity";
 import type {
   HoldTimeline,
   LockFinding,
   RecordedRow,
   Recording,
 } from "../../../../../src/features/locks/recording/snapshot";
-import { formatLockId } from "../../../../../src/features/locks/tracker";
 import { TAKEN_AT } from "./snapshot";
 
 function row(label: string, holds: number, more: Partial<RecordedRow>): RecordedRow {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
-import { countCauses } from "../../../src/features/lag/job-causes";
+import { countCauses } from "../../../src/features/jobs/job-causes";
 
 const listLabels = (errors: readonly string[]) =>
   countCauses(errors.map((error) => ({ error }))).map(({ label }) => label);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { findCodeFrames, findLibraryFrames, matchFiles } from "../../../src/features/lag/code-frames";
+import { findCodeFrames, findLibraryFrames, matchFiles } from "../../../src/features/jobs/code-frames";
 
 const FRAMES: readonly (readonly [line: string, place?: string])[] = [
   ['  File "/app/my shop/tasks.py", line 12, in charge', "/app/my shop/tasks.py:12"],

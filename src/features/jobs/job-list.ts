@@ -10,9 +10,9 @@ import {
 } from "../../core/contract/job-queues";
 import { JOB_CHANGERS } from "../../core/frameworks/job-queues/changes/changers";
 import { decodedLine } from "../../core/values/decoded-json";
-import { countFailedJobs } from "./job-rows";
-import { type ListRequest, MAX_LIST_BYTES, type RowList } from "./list-feed";
-import type { GroupLag, LagSnapshot } from "./snapshot";
+import { countFailedJobs } from "../lag/job-rows";
+import { type ListRequest, MAX_LIST_BYTES, type RowList } from "../lag/list-feed";
+import type { GroupLag, LagSnapshot } from "../lag/snapshot";
 
 /** The most jobs that a source returns for one request. */
 const PAGE_JOBS = 1_000;
