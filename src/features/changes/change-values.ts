@@ -9,12 +9,12 @@ export interface ChangeValue {
   readonly record?: {
     readonly key: Decoded;
     readonly headers: readonly (readonly [Decoded, Decoded])[];
-    /** key, value and headers together */
+    /** The key, the value and the headers as one map. */
     readonly whole: Decoded;
   };
-  /** what it leaves out, or what could not be decoded */
+  /** Sentences about what the value leaves out, or what could not be decoded. */
   readonly notes: readonly Text[];
-  /** as an editor shows it */
+  /** Formats the value as an editor shows it. */
   format(localize: (message: Text) => string): { readonly content: string; readonly isJson: boolean };
 }
 
@@ -23,9 +23,10 @@ export interface MissingValue {
   readonly why: Text;
 }
 
-/** A side is absent if the item did not exist then. */
+/** The values before and after a change. A side is absent if the item did not exist then. */
 export type ChangeValues = Partial<Record<Side, ChangeValue | MissingValue>>;
 
+/** Decodes both sides of a change. A `Failure` becomes a `MissingValue`, unless the call is canceled. */
 export type ReadValues = (change: Change, signal: AbortSignal) => Promise<ChangeValues>;
 
 export const hasValue = (side: ChangeValue | MissingValue | undefined): side is ChangeValue =>

@@ -3,7 +3,10 @@ import type { ItemName, ItemState } from "../../core/contract/changes";
 import type { Coverage } from "../../core/contract/coverage";
 import type { Text } from "../../core/text";
 
-/** The limit of one comparison. It is below that of a mark, since rules and views keep several references to each change. */
+/**
+ * The most changes of one comparison. A mark may have more items, but rules and views keep several references to each
+ * change.
+ */
 export const MAX_CHANGES = 500_000;
 
 export type ChangeKind = "added" | "changed" | "deleted";
@@ -16,34 +19,39 @@ export interface Change {
   readonly address: Address;
   readonly name: ItemName;
   readonly kind: ChangeKind;
-  /** absent if it was added */
+  /** The state at the mark. It is absent if the item was added. */
   readonly before?: ItemState;
-  /** absent if it was deleted */
+  /** The state at the comparison. It is absent if the item was deleted. */
   readonly after?: ItemState;
-  /** what the kind and the values do not show: "The time to live was removed." */
+  /** A sentence about what the kind and the values do not show, such as "Its time to live was removed." */
   readonly note?: Text;
-  /** true: it is gone, and its time to live has ended since the mark */
+  /** True if the item is gone, and its time to live has ended since the mark. */
   readonly isExpired?: boolean;
-  /** only for a new record of a log */
+  /** The facts of a new record of a log. Other changes have none. */
   readonly record?: RecordFacts;
 }
 
 /** What is known of every new record, even if its value is not kept. */
 export interface RecordFacts {
-  /** Equal to `name.path`, and cheaper to read. */
+  /** The name of the topic. It equals the change's `name.path`, and is cheaper to read. */
   readonly topic: string;
   readonly partition: number;
   readonly offset: bigint;
-  /** milliseconds since 1970 */
+  /** The record's timestamp, in milliseconds since 1970. */
   readonly timestamp?: number;
-  /** the beginning of the key as printable text, not decoded; absent if the record has no key */
+  /** The beginning of the key as printable text, without decoding. It is absent if the record has no key. */
   readonly key?: string;
-  /** Equal for the records of one comparison that have the same key and value; absent if there is no other such record. */
+  /**
+   * An ID that the records of one comparison share if they have the same key and value. It is absent if there is no
+   * other such record.
+   */
   readonly fingerprint?: number | string;
-  /** Tells the retries of one record apart; absent if its headers count no attempts. */
+  /** The attempt according to the record's headers, which tells its retries apart. It is absent if they count none. */
   readonly attempt?: string;
   readonly isTombstone: boolean;
-  /** true: its transaction is still open and may be aborted, so no rule counts it */
+  /**
+   * True if the record's transaction is still open and may be aborted, so that the record does not count as written.
+   */
   readonly isUncommitted: boolean;
 }
 
@@ -51,22 +59,22 @@ export type Side = "before" | "after";
 
 /** The result of one comparison with a mark. */
 export interface ChangeReport {
-  /** milliseconds since 1970 */
+  /** The start of the comparison, in milliseconds since 1970. */
   readonly comparedAt: number;
-  /** by place, and in each in the order of reading */
+  /** The changes of one place after another, in the order in which they were read. */
   readonly changes: readonly Change[];
-  /** has the gaps of the mark, too */
+  /** How much the comparison has read. The gaps include those of the mark. */
   readonly coverage: Coverage;
 }
 
-/** An item that existed at the mark. Of a log, these are the topics. */
+/** An item that existed at the mark. The items of a log are its topics. */
 export interface MarkedItem {
   readonly address: Address;
   readonly name: ItemName;
   readonly state?: ItemState;
 }
 
-/** Wraps a function whose result is the same for all records of a topic, so that it runs once for each run of them. */
+/** Wraps a function whose result is the same for all records of a topic, so that consecutive records share one call. */
 export function cacheByTopic<T>(derive: (change: Change) => T): (change: Change) => T {
   let last: { readonly topic: string; readonly result: T } | undefined;
   return (change) => {

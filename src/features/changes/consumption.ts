@@ -5,16 +5,16 @@ import type { Text } from "../../core/text";
 export interface Consumption {
   /** The topic, stream or queue. */
   readonly address: Address;
-  /** Its name. */
+  /** The name of the topic, stream or queue. */
   readonly source: string;
-  /** Absent for a queue. */
+  /** The name of the consumer group. A queue has none. */
   readonly group?: string;
-  /** Committed or acknowledged since the mark. */
+  /** The number of records or messages that were committed or acknowledged since the mark. */
   readonly consumed: bigint;
-  /** Those that waited at the mark, and the new ones; absent if unknown. */
+  /** The number of records or messages that waited at the mark or have arrived since. It is absent if it is unknown. */
   readonly available?: bigint;
-  /** false: the numbers are upper bounds, such as offsets that include transaction markers. */
+  /** False if the numbers are upper bounds, as when offsets include transaction markers. */
   readonly isExact: boolean;
-  /** Such as "loyalty committed 37 of 40 records of purchases". It quotes no stored value. */
+  /** A summary such as "loyalty committed 37 of 40 records of purchases". It quotes no stored value. */
   readonly text: Text;
 }

@@ -4,17 +4,17 @@ import type { JudgedFinding, JudgedReport, PreviousFinding } from "./judge";
 
 export type EarlierStatus = PreviousFinding["status"];
 
-/** Leaves out those that the last run has found again. */
+/** Lists the earlier findings with a status, except those that the last run has found again. */
 export const listEarlier = ({ previous }: JudgedReport, status: EarlierStatus): JudgedReport["previous"] =>
   previous.filter((one) => one.status === status && !one.isRepeated);
 
-/** All that is known to be wrong now. */
+/** Lists the findings of the last run, and the earlier ones that are still there. */
 export const listOpenFindings = (report: JudgedReport): readonly JudgedFinding[] => [
   ...report.findings,
   ...listEarlier(report, "stillThere"),
 ];
 
-/** `2 findings still there`, `1 earlier finding not checked`, `3 findings gone` */
+/** Counts the earlier findings of each status, in phrases such as "2 findings still there". */
 export function countEarlier({ previous }: JudgedReport): Text[] {
   const describe = (status: EarlierStatus, format: (number: number) => Text) => {
     const { length } = previous.filter((one) => one.status === status);

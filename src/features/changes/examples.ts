@@ -8,17 +8,20 @@ import { formatItem, toPattern } from "./names";
 /** A report with a longer list than this is abridged. */
 export const MAX_UNABRIDGED = 100;
 const MAX_GROUPS = 20;
-/** Limits of the examples of a report, and of one group. */
+/** The most examples of a report, and of one group. */
 const [MAX_EXAMPLES, MAX_OF_GROUP] = [12, 3];
 const STEP = 1_000;
 
 export interface GroupExamples {
   readonly group: ChangeGroup;
-  /** Those with findings come first. It is empty if other groups have used up the examples. */
+  /**
+   * The changes to show, beginning with those that have findings. It is empty if other groups have used up the
+   * examples.
+   */
   readonly examples: readonly Change[];
 }
 
-/** The keys of job queues do not count, since one line stands for them. */
+/** Counts the changes that get a row each. The keys of a job queue do not, since one line stands for them. */
 const countRows = (groups: readonly ChangeGroup[]): number =>
   groups.reduce((sum, { queue, changes }) => sum + (queue ? 0 : changes.length), 0);
 
@@ -29,9 +32,8 @@ export function isLong({ findings, previous, consumed, queues }: JudgedReport, {
 }
 
 /**
- * The groups with findings come first, and then the largest. A deletion is rarely meant to be overlooked, so a small
- * group that has one displaces a larger one. Run it with `inSlices`.
- * @param unusual one change of each hint
+ * Chooses the groups with findings, and then the largest. A small group with a deletion displaces a larger one, so that
+ * the deletion is not overlooked. `unusual` has one change of each hint. Run it with `inSlices`.
  */
 export function* chooseExamples(
   { groups, flagged }: GroupedReport,

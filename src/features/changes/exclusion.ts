@@ -24,7 +24,7 @@ export const sumExcluded = (counts: ExcludedCounts | undefined): number =>
   counts ? counts.changes + counts.findings + counts.gaps + counts.consumers : 0;
 
 export class Exclusion {
-  /** The partial reports of a comparison share their changes, which are filtered once. */
+  /** The filtered form of each list of changes. The partial reports of a comparison share one list. */
   private readonly kept = new WeakMap<readonly Change[], readonly Change[]>();
 
   constructor(readonly places: readonly Address[]) {}
@@ -85,7 +85,9 @@ function filterProblems(report: JudgedReport, keeps: KeepsPlace): JudgedReport {
   };
 }
 
-/** The topic, collection, table, prefix or directory of a change's group; undefined if that group is no place. */
+/**
+ * The topic, collection, table, prefix or directory of a change's group. It is undefined if the group has no address.
+ */
 export function findGroupPlace({ address, name }: Change, group = findGroupName(name)): Address | undefined {
   const { path } = address;
   const cut = (length: number): Address => ({ ...address, path: path.slice(0, length), part: undefined });

@@ -8,7 +8,7 @@ export interface CountedFailure extends FailedCommand {
   readonly address: Address;
 }
 
-/** "3 LPUSH commands failed (WRONGTYPE)". It quotes no stored value. */
+/** Builds a phrase such as "3 LPUSH commands failed (WRONGTYPE)". It quotes no stored value. */
 export function describeFailure({ command, count, codes, isExact }: FailedCommand): Text {
   const name = verbatim(command);
   const sentence = isExact

@@ -4,14 +4,14 @@ import { countBy } from "../../core/collections/group-by";
 import { type Decoded, Tagged } from "../../core/values/decoded";
 import { decodedLine } from "../../core/values/decoded-json";
 
-/** A value may contain itself, or share its parts many times. */
+/** The limits for walking through a value, which may contain itself or share its parts many times. */
 const MAX_DEPTH = 12;
 const MAX_FIELDS = 10_000;
 
-/** The path is empty for a value without fields. */
+/** A field with its formatted value. The path is empty for a value without fields. */
 export type Field = readonly [path: string, value: string];
 
-/** A side is absent if the field or element exists only on the other. */
+/** A field or list element that differs. A side is absent if it exists only on the other. */
 export interface FieldChange<Value = string> {
   readonly path: string;
   readonly before?: Value;
@@ -23,7 +23,9 @@ type Fields = ReadonlyMap<Decoded, Decoded>;
 const isMap = (value: Decoded | undefined): value is Fields => value instanceof Map;
 const isList = (value: Decoded | undefined): value is readonly Decoded[] => Array.isArray(value);
 
-/** Text has quotes only where it could be mistaken for something else, as `"5"` for `5`. */
+/**
+ * Formats a value on one line. Text has quotes only where it could be mistaken for something else, as `"5"` for `5`.
+ */
 export function formatValue(value: Decoded): string {
   if (value instanceof Uint8Array) return shown(value);
   if (typeof value !== "string") return shown(decodedLine(value));
@@ -35,10 +37,10 @@ function joinPath(path: string, key: Decoded): string {
   return path ? `${path}.${name}` : name;
 }
 
-/** The format of a binary field, which is a tag around its fields, is no part of their paths. */
+/** Removes the tag that names the format of a binary field, since it is no part of the inner fields' paths. */
 const withoutTag = (value: Decoded): Decoded => (value instanceof Tagged && isMap(value.value) ? value.value : value);
 
-/** Nested maps are flattened; a list is one field. */
+/** Lists the fields of a value. Nested maps are flattened, and a list is one field. */
 export function listFields(value: Decoded, path = ""): Field[] {
   const fields: Field[] = [];
   const add = (tagged: Decoded, at: string, depth: number): void => {
@@ -65,7 +67,10 @@ export const mapSides = <Value>(
   ...(after !== undefined && { after: convert(after) }),
 });
 
-/** Lists are compared by their elements, so that one more at the front does not change all others. */
+/**
+ * Lists the fields that differ. Elements of lists are matched by value, so that a new one at the front does not change
+ * all others.
+ */
 export function diffValues(before: Decoded, after: Decoded, path = "", depth = 0): FieldChange<Decoded>[] {
   if (formatValue(before) === formatValue(after)) return [];
   const [one, other] = [withoutTag(before), withoutTag(after)];
@@ -108,10 +113,10 @@ function subtract(list: readonly Decoded[], other: readonly Decoded[]): Decoded[
   });
 }
 
-/** Characters of one value in a preview, so that a long one leaves room for the next. */
+/** The most characters of one value in a preview, so that a long one leaves room for the next. */
 const MAX_VALUE_LENGTH = 60;
 
-/** `status: NEW → PAID`, `+ paidAt: 17`, `− coupon: X` */
+/** Formats a change as `status: NEW → PAID`, `+ paidAt: 17` or `− coupon: X`. */
 export function formatFieldChange({ path, before, after }: FieldChange): string {
   if (before === undefined || after === undefined)
     return `${before === undefined ? "+" : "−"} ${formatField([path, clip(before ?? after ?? "", MAX_VALUE_LENGTH)])}`;
@@ -127,7 +132,7 @@ export function formatFieldChange({ path, before, after }: FieldChange): string 
 export interface FieldSummary {
   readonly path: string;
   readonly count: number;
-  /** with their counts, the most frequent first */
+  /** The distinct values with their counts, beginning with the most frequent. */
   readonly values: readonly (readonly [value: string, count: number])[];
 }
 

@@ -4,17 +4,17 @@ import type { Change } from "./change";
 export interface FileText {
   readonly before?: string;
   readonly after?: string;
-  /** What follows the earlier content, if that is still there. A large file has only this member. */
+  /** The text that follows the earlier content, if that is still there. A large file has only this member. */
   readonly appended?: string;
 }
 
 /** The change of a file, with what its metadata does not say. Any `Change` can be read as one. */
 export interface FileChange extends Change {
-  /** Present only where a trace is allowed. It is stored data, so agents get it masked. */
+  /** The content, which is read only where a trace is allowed. It is stored data, so agents get it masked. */
   readonly text?: FileText;
-  /** true: a writer has not closed it. */
+  /** True if a writer has not closed the file. */
   readonly isOpen?: boolean;
-  /** true: the name now belongs to another file, or that is unknown. */
+  /** True if the name now belongs to another file, or if that is unknown. */
   readonly isReplaced?: boolean;
 }
 
@@ -25,7 +25,7 @@ export const splitLines = (content: string): readonly string[] =>
 export const hasSameContent = ({ kind, before, after, isOpen, isReplaced }: FileChange): boolean =>
   kind === "changed" && !isOpen && !isReplaced && before?.size === after?.size;
 
-/** A change as a plain object, with other values for some members. */
+/** Copies a change into a plain object, and replaces some members. Spreading it would lose its getters. */
 export function copyChange(change: FileChange, others: Partial<FileChange>): FileChange {
   const { address, name, kind, before, after, note, isExpired, record, text, isOpen, isReplaced } = change;
   return { address, name, kind, before, after, note, isExpired, record, text, isOpen, isReplaced, ...others };

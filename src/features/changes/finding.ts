@@ -11,22 +11,27 @@ export interface FindingItem {
 
 export const isChange = (item: FindingItem): item is Change => "kind" in item;
 
-/** Something that looks wrong. */
+/** Something in a run that looks wrong to a rule. */
 export interface Finding {
   readonly rule: RuleId;
-  /** The key pattern, topic or group that it is about, which is the same in each run. */
+  /** The key pattern, topic or group that the finding is about. It is the same in each run. */
   readonly subject: string;
-  /** one sentence */
+  /** One sentence that says what is wrong. It may quote stored values. */
   readonly text: Text;
-  /** What it is about: the changes themselves, where the rule has them, since there may be 500,000. */
+  /** The affected items. A rule passes the changes themselves where it has them, since there may be 500,000. */
   readonly items: readonly FindingItem[];
-  /** text that the faulty code probably contains: a prefix, a topic or a directory */
+  /** A text that the faulty code probably contains, such as a prefix, a topic or a directory. */
   readonly searchText?: string;
-  /** true: programs get it in `warnings`, and it fails only a strict check */
+  /** True if the finding fails only a strict check. Programs get it in `warnings`. */
   readonly isStrictOnly?: boolean;
-  /** What the `recheck` of its rule needs, such as a field and its type. It is stored, so it has no values of items. */
+  /**
+   * The facts that a later run needs to check the finding again, such as a field and its type. They are stored, so they
+   * contain no values of items.
+   */
   readonly symptom?: Readonly<Record<string, string | number | boolean | readonly string[]>>;
-  /** For masking a sentence that quotes more than its first item: the plain names in it, and the quoted items. */
+  /**
+   * The plain names in `text`, and the items that it quotes. Masking needs them if it quotes more than the first item.
+   */
   readonly quotes?: { readonly names: readonly string[]; readonly from: readonly Address[] };
 }
 

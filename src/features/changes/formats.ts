@@ -5,20 +5,23 @@ import type { Decoded } from "../../core/values/decoded";
 /** What the decoders have found out about a value. */
 export interface ValueFormat {
   /**
-   * - "json": an object or an array; "scalar": a number, a boolean, a quoted string, or a placeholder such as `PENDING`.
-   * - "junk": what a program prints for a missing value, such as `undefined`.
-   * - "serialized": the format of a serializer, which `id` names; "binary": unknown bytes.
+   * The class of the value.
+   * - "json" is an object or an array.
+   * - "scalar" is a number, a Boolean, a quoted string, or a placeholder such as `PENDING`.
+   * - "junk" is what a program prints for a missing value, such as `undefined`.
+   * - "serialized" is the format of a serializer, which `id` names.
+   * - "binary" stands for unknown bytes.
    */
   readonly kind: "json" | "scalar" | "junk" | "text" | "serialized" | "binary" | "malformed";
-  /** equal for the same format, whatever its compression */
+  /** An ID that values of the same format share, whatever their compression. */
   readonly id: string;
-  /** the name of the format, or why the value is malformed */
+  /** The name of the format, or the reason why the value is malformed. */
   readonly title: Text;
-  /** of "serialized": every intact value of this format is recognized, so unknown bytes are not of it */
+  /** True for a "serialized" format whose intact values are all recognized, so that unknown bytes cannot be of it. */
   readonly isAlwaysRecognized?: boolean;
-  /** of "binary": it may be serialized, but its schema is missing or it exceeds a limit */
+  /** True for a "binary" value that may be serialized, but whose schema is missing or which exceeds a limit. */
   readonly isUncertain?: boolean;
-  /** of "binary": it is compressed, and its content is unknown */
+  /** True for a "binary" value that could not be decompressed or parsed completely, and may contain JSON. */
   readonly mayBeJson?: boolean;
 }
 

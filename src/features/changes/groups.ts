@@ -20,46 +20,46 @@ export type KindCounts = Record<ListedKind, number>;
 
 export const createCounts = (): KindCounts => ({ added: 0, changed: 0, deleted: 0, expired: 0 });
 
-/** The number of changes that somebody made. */
+/** Counts the changes that a program or a user made, which leaves out expired items. */
 export const countMade = ({ added, changed, deleted }: KindCounts): number => added + changed + deleted;
 
 /** The changes of one prefix, topic, directory, collection, table or job queue. */
 export interface ChangeGroup {
-  /** the same in each comparison */
+  /** An ID that is the same in each comparison. */
   readonly id: string;
-  /** Of a job queue, the prefix that its changed keys share. */
+  /** The name from `findGroupName`. For a job queue, it is the prefix that the changed keys share. */
   name: string;
   readonly queue?: QueueActivity;
-  /** its first change, whose connection all others share */
+  /** The first change, whose connection all others share. */
   readonly first: Change;
   readonly changes: Change[];
   readonly counts: KindCounts;
 }
 
 export interface GroupedReport {
-  /** those with the most changes first */
+  /** The groups, beginning with those that have the most changes. */
   readonly groups: readonly ChangeGroup[];
   readonly counts: KindCounts;
-  /** by an ID that is the same in each comparison */
+  /** The findings, by an ID that is the same in each comparison. */
   readonly findings: ReadonlyMap<string, JudgedFinding>;
   /** The findings about each change that has any, even if a narrowed report does not list it. */
   readonly flagged: ReadonlyMap<Change, readonly JudgedFinding[]>;
-  /** The job queue of each change that is its bookkeeping. */
+  /** The job queue of each change to a key that its library keeps. Lists show the queue instead of these changes. */
   readonly folded: ReadonlyMap<Change, QueueActivity>;
 }
 
 const toKey = ({ profile, connection, path }: Address): string => `${profile}/${connection}/${path.join("/")}`;
 
-/** Sorting the names of more groups would block the event loop. */
+/** The most groups that are sorted by name. Sorting more would block the event loop. */
 const MAX_SORTED_NAMES = 10_000;
 
-/** Number of items between two `yield`s. */
+/** The number of items between two `yield`s. */
 const STEP = 1_000;
 
-/** Redisson's latches are often the most keys of a run, and say the least about it. */
+/** Ranks a group by its size. Redisson's latches come last, since they are often the most keys and say the least. */
 const rankGroup = ({ name, counts }: ChangeGroup): number => (name === UNLOCK_LATCHES ? -1 : countMade(counts));
 
-/** Run it with `inSlices`: there may be millions of changes. */
+/** Groups and counts the changes of a report. Run it with `inSlices`, since there may be 500,000. */
 export function* groupChanges(report: JudgedReport): Generator<void, GroupedReport> {
   const findings = new Map<string, JudgedFinding>();
   const flagged = yield* flagChanges(report);

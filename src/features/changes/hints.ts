@@ -11,38 +11,41 @@ import { type Field, formatValue, listFields } from "./fields";
 import type { ChangeGroup } from "./groups";
 import { findOutliers, type Outlier, type Sample } from "./outliers";
 
-/** Limits of what is decoded of one group. */
+/** The limits for decoding the values of one group. */
 const MAX_SAMPLES = 2_000;
 const MAX_SAMPLED_FIELDS = 100_000;
 const MAX_SAMPLED_BYTES = 8 * 1024 * 1024;
 const MAX_VALUE_LENGTH = 1_000;
-/** Number of changes that are examined in a whole report. */
+/** The most changes that are examined in a whole report. */
 export const MAX_EXAMINED = 5_000;
-/** In a smaller group, no item can be one of "at most a fifth". */
+/** The smallest group that can have a hint, since unusual items are at most a fifth of their group. */
 const MIN_GROUP_SIZE = 5;
 
 export interface Hint {
   /** The items that differ in the same way. */
   readonly changes: readonly Change[];
-  /** The field and how it differs: "points: text, but a number in 35 others". */
+  /** The field and how it differs, such as "points: text, but a number in 35 others". */
   readonly text: Text;
-  /** The value of the first item; absent if it lacks the field. */
+  /** The field's value in the first item. It is absent if that item lacks the field. */
   readonly example?: Text;
 }
 
 export interface ReportHints {
   readonly hints: readonly (Hint & { readonly group: ChangeGroup })[];
-  /** Number of changes beyond the limits. */
+  /** The number of changes that were skipped because of the limits. */
   readonly unexamined: number;
 }
 
 export interface HintSource {
   readonly readValues: ReadValues;
-  /** milliseconds since 1970 */
+  /** The start of the comparison, in milliseconds since 1970. */
   readonly comparedAt: number;
 }
 
-/** @param groups the largest first; the small ones are examined first, and the others share the rest of the limit */
+/**
+ * Finds the unusual items of groups, which must be sorted with the largest first. The small groups are examined first,
+ * and the others share the rest of the limit.
+ */
 export async function findHints(
   groups: readonly ChangeGroup[],
   source: HintSource,
@@ -106,7 +109,7 @@ export async function examineChanges(
   return { values, hints, examined };
 }
 
-/** Long values that differ stay different. */
+/** Shortens a long value and appends its hash, so that different values stay different. */
 const shortenValue = (value: string): string =>
   value.length > MAX_VALUE_LENGTH ? clip(value, 100) + hash("sha256", value) : value;
 

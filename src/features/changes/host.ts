@@ -47,7 +47,7 @@ export interface ChangesHost {
   readonly findingStore?: ListStore<unknown>;
   /** Keeps the shapes of runs for the next ones. Without it, they stay in memory. */
   readonly runStore?: ListStore<unknown>;
-  /** Returns undefined if no names are recorded for the connection of the place. */
+  /** Returns the recorder for the names in a place, or undefined if its connection has none. */
   createNameRecorder(place: Address): MarkedNames | undefined;
 }
 

@@ -17,31 +17,36 @@ export interface JudgedFinding extends Finding {
 
 /** A finding of an earlier run, checked again. */
 export interface PreviousFinding extends Finding {
-  /** "unknown": this run did not write there, or its items could not be read. */
+  /** The result of the check. It is "unknown" if this run did not write there, or if the items could not be read. */
   readonly status: "stillThere" | "gone" | "unknown";
-  /** true: a finding of this run repeats it, so a list of both shows only that one. */
+  /** True if a finding of this run repeats this one. A list of both then shows only the new one. */
   readonly isRepeated: boolean;
 }
 
 /** A comparison with the results of its rules, before the user's settings are applied. */
 export interface CheckedReport extends ChangeReport {
-  /** All that the rules have found, also what the user ignores. */
+  /** All findings of this run, including those that the user ignores. */
   readonly found: readonly Finding[];
-  /** The same for the previous run. */
+  /** All earlier findings that were checked again, including those that the user ignores. */
   readonly rechecked: readonly PreviousFinding[];
-  /** Why the next run will not know these findings, or this run. */
+  /** The reason why the findings or the shapes could not be stored for the next run. */
   readonly storeProblem?: Text;
   readonly consumed: readonly Consumption[];
   readonly queues: readonly QueueActivity[];
-  /** Absent if they are unknown. */
+  /** The commands that servers have answered with an error since the mark. The list is absent if they are unknown. */
   readonly failedCommands?: readonly CountedFailure[];
   /** The rules that were applied to some changes. */
   readonly checked: readonly RuleId[];
-  /** What could not be checked for warnings. It is apart from the coverage, so that a new rule makes no result partial. */
+  /**
+   * The gaps of the checks with `isStrictOnly`. They are not in `coverage`, so that a new rule makes no result partial.
+   */
   readonly unchecked: readonly Gap[];
   /** What a reader should know about the changes, although nothing was skipped. */
   readonly caveats?: readonly Text[];
-  /** Present only if it was asked for, and once the rules are checked. A paused program has none. */
+  /**
+   * The shapes of this run, if they were requested. They are absent until all rules are checked, and while the program
+   * is paused.
+   */
   readonly shapes?: RunShapes;
   /** The shapes of the previous run of the same launch or task, if there was one. */
   readonly previousRun?: Baseline;
@@ -51,13 +56,17 @@ export interface CheckedReport extends ChangeReport {
 export interface JudgedReport extends CheckedReport {
   /** The findings and warnings that are not ignored, the most severe first. */
   readonly findings: readonly JudgedFinding[];
-  /** Those of the previous run that are not ignored. */
+  /** The earlier findings that are not ignored. */
   readonly previous: readonly (PreviousFinding & JudgedFinding)[];
+  /** The number of this run's findings that the settings or a baseline leave out. */
   readonly ignored: number;
   readonly settingProblems: readonly Text[];
 }
 
-/** @param settings the raw value of `clusterObserver.findings` in each scope */
+/**
+ * Gives each finding its severity, and leaves out the ignored ones. `settings` has the raw value of
+ * `clusterObserver.findings` in each scope.
+ */
 export function judgeReport(report: CheckedReport, settings: readonly unknown[]): JudgedReport {
   const policy = new FindingPolicy(settings);
   const judge = <F extends Finding>(found: readonly F[]) =>
@@ -67,7 +76,7 @@ export function judgeReport(report: CheckedReport, settings: readonly unknown[])
   return { ...report, findings, previous: judge(report.rechecked), ignored, settingProblems: policy.problems };
 }
 
-/** The sentence that keeps "no findings" from being read as "no bugs". */
+/** Says what the changes were checked for, so that "no findings" is not read as "no bugs". */
 export function describeChecked(rules: readonly string[]): Text {
   if (!rules.length) return text("No rule was applied.");
   const summaries = Object.entries(CHANGE_RULES)

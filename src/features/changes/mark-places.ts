@@ -17,7 +17,10 @@ import { failedCoverage, startReading, sumCoverage } from "./marks/reading";
 
 type ResolvedOptions = MarkOptions & { readonly traceFix: Text };
 
-/** Marks all places at once. Of several, or with a time limit, one that fails is a gap. */
+/**
+ * Marks all places concurrently. A place that fails becomes a gap, unless it is the only one and there is no time
+ * limit. In that case, the call rejects with its `Failure`.
+ */
 export async function markPlaces(
   host: ChangesHost,
   places: readonly Address[],

@@ -25,11 +25,11 @@ import { narrowReport } from "./narrow";
 export interface MarkOptions extends ReadingListener {
   /** Decides whether the values of a place are read although that leaves the given trace. */
   allowTrace(place: Address, trace: Text): boolean | Promise<boolean>;
-  /** says how to allow a trace that was refused; absent: with the option of the API */
+  /** The advice on how to allow a trace that was refused. By default, it names the option `allowTrace`. */
   readonly traceFix?: Text;
-  /** milliseconds after which the mark is ready in any case; what was not read by then is a gap */
+  /** The milliseconds after which the mark is ready in any case. What was not read by then becomes a gap. */
   readonly timeLimit?: number;
-  /** milliseconds of `timeLimit` that the caller has used up */
+  /** The milliseconds of `timeLimit` that the caller has already used. */
   readonly timeSpent?: number;
   /** Returns why a place must not be read, which makes it a gap. */
   refuse?(place: Address): Failure | undefined;
@@ -38,14 +38,14 @@ export interface MarkOptions extends ReadingListener {
 export interface CompareOptions extends ProgramState, ReadingListener {
   /** Gets the report before it has all findings, since some rules wait for a few seconds. */
   onPartial?(report: JudgedReport): void;
-  /** If set, the report has the shape of the run, for which all new values are decoded once more. */
+  /** Requests the shapes of the run, for which all new values are decoded once more. */
   readonly shapes?: ShapeOptions;
-  /** True: no program ran since the mark, so the findings of runs are neither checked again nor replaced. */
+  /** True if no program ran since the mark. Earlier findings are then neither checked again nor replaced. */
   readonly isBackground?: boolean;
 }
 
 export interface ShapeOptions {
-  /** Names the launch or task. Its previous run is then added to the report, and this one is kept for the next. */
+  /** The name of the launch or task. With it, the report has the previous run, and this one is kept for the next. */
   readonly runName?: string;
   readonly mask?: Mask;
 }
@@ -55,12 +55,12 @@ const WARNING_CHECKS = CHECKS.filter(({ isStrictOnly }) => isStrictOnly);
 
 /** The state of some places at one moment. It lives in memory, for as long as something refers to it. */
 export class Mark {
-  /** Random, so that an ID from another window or process never names a different mark. */
+  /** A random ID, so that one from another window or process never names a different mark. */
   readonly id = randomBytes(6).toString("hex");
   private readonly history: RunHistory;
   private readonly previousRuns: PreviousRuns;
 
-  /** @param takenAt milliseconds since 1970 */
+  /** Only `markPlaces` creates marks. `takenAt` is in milliseconds since 1970. */
   constructor(
     readonly takenAt: number,
     readonly places: readonly Address[],
@@ -76,7 +76,7 @@ export class Mark {
     this.previousRuns = new PreviousRuns(host, places);
   }
 
-  /** Those of the places that could be marked. */
+  /** The marks of the single places, except those that could not be marked. */
   get placeMarks(): readonly PlaceMark[] {
     return this.marked.map(({ mark }) => mark);
   }
@@ -112,7 +112,7 @@ export class Mark {
     return buildReport({ ...shapes, ...history });
   }
 
-  /** The part of a report that is about one place. All gaps stay, and a finding keeps all its items. */
+  /** Narrows a report to one place, and judges the findings that remain. */
   narrow(report: JudgedReport, place: Address): JudgedReport {
     return judgeReport(narrowReport(report, place), this.host.readFindingSettings());
   }
@@ -158,7 +158,9 @@ export class Mark {
     };
   }
 
-  /** The value of a change as `decode` would have read it; undefined if it was not read or not kept. */
+  /**
+   * Reads one side of a change as a document to decode. Resolves with undefined if its value was not read or not kept.
+   */
   readDocument(change: Change, side: Side, signal: AbortSignal): Promise<DocumentPart | undefined> {
     const [first, second] = this.marked;
     if (first && !second) return first.mark.readDocument(change, side, signal);

@@ -3,7 +3,7 @@ import type { ItemName } from "../../core/contract/changes";
 import { UNLOCK_LATCHES } from "../../core/frameworks/library-locks";
 import { generalizePart, isIdentifier } from "../../core/names/name-patterns";
 
-/** The levels of a name. Rules call this for millions of names, and `split` takes several times as long. */
+/** Splits a name into its levels. Rules call this for millions of names, and `split` takes several times as long. */
 export function splitName({ path, delimiter, member }: ItemName): string[] {
   if (!delimiter || member !== undefined) return [path];
   const parts: string[] = [];
@@ -16,7 +16,7 @@ export function splitName({ path, delimiter, member }: ItemName): string[] {
   return parts;
 }
 
-/** What the name of an item shares with its siblings: `user:*:cart`, or its topic, collection or table. */
+/** The pattern that an item shares with its siblings, such as `user:*:cart`, or else its topic, collection or table. */
 export function toPattern(name: ItemName): string {
   if (name.member !== undefined) return name.path;
   let pattern: string | undefined;
@@ -27,7 +27,7 @@ export function toPattern(name: ItemName): string {
 
 /**
  * The prefix, directory, topic, collection or table under which a change is listed. A prefix ends before its first
- * identifier, so that `user:1:cart` and `user:2:cart` are both in `user:`. Empty for a name without levels.
+ * identifier, so that `user:1:cart` and `user:2:cart` are both in `user:`. It is empty for a name without levels.
  */
 export function findGroupName({ path, delimiter, member }: ItemName): string {
   if (member !== undefined) return path;
@@ -56,6 +56,7 @@ export function findStablePart({ path, delimiter }: Pick<ItemName, "path" | "del
   return runs.find((run) => /\p{L}/u.test(run)) ?? path;
 }
 
+/** Whether a name is that of a key, and not a path or a member of a topic, collection or table. */
 export const isKey = ({ delimiter, member }: ItemName): boolean =>
   member === undefined && !!delimiter && delimiter !== "/";
 

@@ -6,18 +6,20 @@ import { formatName } from "./names";
 
 /** What has happened in a job queue since the mark. Lists show it instead of the library's keys. */
 export interface QueueActivity {
-  /** Unique in its connection. */
+  /** An ID that is unique within the connection. */
   readonly id: string;
   readonly address: Address;
   readonly library: string;
-  /** Absent for the keys and results of a library that name no queue. */
+  /** The name of the queue. It is absent for those keys and results of a library that name no queue. */
   readonly name?: string;
-  /** The jobs that have entered each state since the mark, and are still in it. A state without any is absent. */
+  /**
+   * The number of jobs that have entered each state since the mark, and are still in it. A state without any is absent.
+   */
   readonly counts: Readonly<Partial<Record<JobState, number>>>;
   /** The states of which not all jobs were read. */
   readonly partial: readonly JobState[];
   readonly changes: readonly Change[];
-  /** True: the run wrote keys of a library whose queues are not read. They stay in the list of changes. */
+  /** True if the run wrote keys of a library whose queues are not read. Those keys stay in the list of changes. */
   readonly isUnsupported?: boolean;
 }
 
@@ -37,7 +39,7 @@ export const countJobs = (jobs: number, isPartial: boolean): Text =>
 export const formatQueueName = ({ name, library }: Pick<QueueActivity, "name" | "library">): string =>
   formatName(name ?? library);
 
-/** `6 finished, 1 failed` */
+/** Builds a phrase such as "6 finished, 1 failed". */
 export function describeJobCounts({ counts, partial, isUnsupported }: QueueActivity): Text {
   if (isUnsupported) return text("jobs not checked, since this library is not supported");
   const parts = JOB_STATES.toReversed().flatMap((state) =>
@@ -50,13 +52,13 @@ export function describeJobCounts({ counts, partial, isUnsupported }: QueueActiv
 export const describeActivity = (queue: QueueActivity): Text =>
   text("{0}: {1}", formatQueueName(queue), describeJobCounts(queue));
 
-/** The queues that have a change in a part of a report, or else their own key. */
+/** Keeps the queues that have a change at a kept address. For a queue without changes, its own address decides. */
 export const filterQueues = (queues: readonly QueueActivity[], keeps: (address: Address) => boolean): QueueActivity[] =>
   queues.filter(({ address, changes }) =>
     changes.length ? changes.some((one) => keeps(one.address)) : keeps(address),
   );
 
-/** The queue of each change that has one. Yields often. */
+/** Maps the changes of job queues to their queues. Run it with `inSlices`. */
 export function* indexQueues(queues: readonly QueueActivity[]): Generator<void, ReadonlyMap<Change, QueueActivity>> {
   const index = new Map<Change, QueueActivity>();
   for (const queue of queues)

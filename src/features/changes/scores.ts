@@ -4,10 +4,10 @@ import type { Decoded } from "../../core/values/decoded";
 import type { Change } from "./change";
 import { diffFields, type FieldChange, formatValue, mapSides } from "./fields";
 
-/** A longer member would push its scores out of the line. */
+/** The most characters of a member that are shown, so that its scores still fit on the line. */
 const MAX_MEMBER_LENGTH = 100;
 
-/** A side is absent if the set lacks the member then. */
+/** The old and new score of a member. A side is absent if the set lacked the member then. */
 export interface ScoreChange<Value = Decoded> {
   readonly member: Value;
   readonly before?: Value;
@@ -16,7 +16,10 @@ export interface ScoreChange<Value = Decoded> {
 
 type Scores = ReadonlyMap<string, { readonly member: Decoded; readonly score: Decoded }>;
 
-/** Undefined unless both sides are sorted sets whose members can be told apart, which masked ones may not be. */
+/**
+ * Lists the members whose scores differ. Returns undefined unless both sides are sorted sets with distinct members,
+ * since masking can make members equal.
+ */
 export function diffScores(change: Change, before: Decoded, after: Decoded): ScoreChange[] | undefined {
   if (change.before?.type !== "zset" || change.after?.type !== "zset") return undefined;
   const [one, other] = [indexScores(before), indexScores(after)];
@@ -42,16 +45,16 @@ function indexScores(entries: Decoded): Scores | undefined {
   return scores.size === entries.length ? scores : undefined;
 }
 
-/** `[alice].score`, with a member as it is displayed. */
+/** Builds a path such as `[alice].score` from the displayed form of a member. */
 export const formatScorePath = (member: string): string => `[${clip(member, MAX_MEMBER_LENGTH)}].score`;
 
-/** Redis may write 524.8 as 524.79999999999995, which is the same double. */
+/** Formats a score in its shortest form. Redis may write 524.8 as 524.79999999999995, which is the same double. */
 function formatScore(score: Decoded): string {
   const written = formatValue(score);
   return Number.isFinite(Number(written)) ? `${Number(written)}` : written;
 }
 
-/** The differences as people see them: a sorted set by member, and any other value by field. */
+/** Lists the differences for display. A sorted set is compared by member, and any other value by field. */
 export function diffSides(change: Change, before: Decoded, after: Decoded): FieldChange[] {
   const scores = diffScores(change, before, after)?.map(({ member, ...sides }) => ({
     path: formatScorePath(formatValue(member)),

@@ -4,7 +4,10 @@ import { text } from "../../core/text";
 import type { Observer } from "../observer";
 import { profilePlaces } from "../search/profile-places";
 
-/** What a mark of an address covers: the address itself, or a profile's `search` places, or else its connections. */
+/**
+ * Lists the places that a mark of an address covers. For a profile, these are its `search` places, or else its
+ * connections. Any other address covers itself.
+ */
 export function listMarkedPlaces(observer: Observer, address: Address): readonly Address[] {
   if (address.connection) return [{ ...address, part: undefined }];
   const { named } = profilePlaces(observer, address.profile);
@@ -14,7 +17,7 @@ export function listMarkedPlaces(observer: Observer, address: Address): readonly
   throw new Failure({ code: "notFound", what: text("The profile {0} has no connection to mark.", address.profile) });
 }
 
-/** Leaves out what another place contains, so that no change is listed twice. */
+/** Leaves out each place that another one contains, so that no change is listed twice. */
 export const withoutNested = (places: readonly Address[]): readonly Address[] =>
   places.filter(
     (inner, at) =>

@@ -1,9 +1,9 @@
 import { isRecord } from "../../core/collections/is-record";
 
-/** What a message of the Debug Adapter Protocol says about its session; the names are methods of `DebugRuns`. */
+/** What a message of the Debug Adapter Protocol says about its session. Each value names a method of `DebugRuns`. */
 export type SessionEvent = "paused" | "resumed" | "restarting" | "failed";
 
-/** Adapters need not send a `continued` event after these requests. */
+/** The requests that resume a program. Adapters need not send a `continued` event after them. */
 const RESUMING: readonly unknown[] = ["continue", "next", "stepIn", "stepOut", "stepBack", "reverseContinue"];
 
 export function readDebugMessage(message: unknown): SessionEvent | undefined {

@@ -1,9 +1,9 @@
 import type { Clock } from "../../core/deadline";
 import type { RunState } from "../../features/changes/runs/current-mark";
 
-/** Longest delay of a launch. */
+/** The longest time for which a mark delays a launch. */
 export const MAX_DELAY_MS = 3_000;
-/** Longest delay of a restart without a launch. After 1 second, VS Code drops the trackers of all extensions. */
+/** The longest delay of a restart without a launch. After 1 second, VS Code drops the trackers of all extensions. */
 export const MAX_RESTART_DELAY_MS = 800;
 /** A mark stops reading this long before the limit, so that it never reads while the program runs. */
 const MARGIN_MS = 150;
@@ -14,30 +14,30 @@ export const PAUSE_MS = 400;
 
 export interface RunActions {
   /**
-   * Takes the mark of a run. Resolves with false if none was taken; never rejects.
-   * @param getSpent returns how much of `limit` is used up, both in milliseconds
-   * @param getName returns the names of the programs that the run has started so far
+   * Takes the mark of a run within `limit` milliseconds, of which `getSpent` returns the used part. `getName` returns
+   * the names of the programs that the run has started so far. Resolves with false if no mark was taken, and never
+   * rejects.
    */
   mark(getSpent: () => number, limit: number, getName: () => string): Promise<boolean>;
   showChanges(run: RunState): void;
 }
 
 interface Session {
-  /** the ID of its topmost ancestor, or its own; the sessions with one root debug one program */
+  /** The ID of the session's topmost ancestor, or its own. Sessions with the same root debug one program. */
   readonly root: string;
   isPaused?: boolean;
 }
 
 interface Run {
   readonly isMarked: Promise<boolean>;
-  /** resolves when the program may start */
+  /** A promise that resolves when the program may start. */
   readonly released: Promise<void>;
-  /** until when further launches belong to this run although it has no session */
+  /** The time until which further launches belong to this run, even if it has no session yet. */
   startingUntil: number;
-  /** the names of the programs that were started */
+  /** The names of the programs that were started. */
   readonly programs: Set<string>;
   isRestarted?: boolean;
-  /** true: a program may outlive its session */
+  /** True if a debugger was attached to a program, which may outlive its session. */
   isAttached?: boolean;
 }
 
@@ -61,7 +61,7 @@ export class DebugRuns {
     return this.sessions.size > 0;
   }
 
-  /** Resolves when the program may start. */
+  /** Starts a run and its mark, unless the launch belongs to the current run. Resolves when the program may start. */
   beforeLaunch(): Promise<void> {
     const now = this.clock.now();
     const isActive = this.sessions.size > 0 || now < (this.run?.startingUntil ?? 0);
@@ -69,7 +69,10 @@ export class DebugRuns {
     return this.run.released;
   }
 
-  /** VS Code restarts debuggers such as Python's with a new adapter, but without a launch. Resolves when it may start. */
+  /**
+   * Takes a new mark unless other programs are running, and resolves when the program may start. VS Code restarts
+   * debuggers such as Python's with a new adapter, but without a launch.
+   */
   async beforeRestart(id: string): Promise<void> {
     if (!this.isAlone(id)) return;
     this.run = this.startRun(MAX_RESTART_DELAY_MS);
@@ -86,8 +89,8 @@ export class DebugRuns {
   }
 
   /**
-   * js-debug restarts a program in a new child session. That launch gets a new mark, unless other programs need the old
-   * one. An adapter that restarts by itself cannot be delayed, so it keeps the mark.
+   * Notes a restart. js-debug then launches a new child session, which gets a new mark unless other programs need the
+   * old one. An adapter that restarts by itself cannot be delayed, so it keeps the mark.
    */
   restarting(id: string): void {
     const root = this.sessions.get(id)?.root;
@@ -96,7 +99,7 @@ export class DebugRuns {
     if (this.isAlone(root)) this.restartingUntil = this.clock.now() + STARTING_MS;
   }
 
-  /** The debugger could not start the program, so its end shows nothing. */
+  /** Notes that the debugger could not start the program, so that the end of its session shows no changes. */
   failed(id: string): void {
     if (this.sessions.get(id)?.root === id) this.failedRoots.add(id);
   }
@@ -115,7 +118,10 @@ export class DebugRuns {
     if (!this.isPaused) this.cancelRefresh?.();
   }
 
-  /** May be called more than once for a session. A parent and its children end in any order. */
+  /**
+   * Notes the end of a session, and shows the changes if it was its program's last. It may be called more than once for
+   * a session, and a parent and its children end in any order.
+   */
   ended(id: string): void {
     const root = this.sessions.get(id)?.root;
     if (root === undefined) return;

@@ -16,10 +16,10 @@ export function parsePlace({ profiles }: Observer, entry: string): Address | und
   return (profile.name !== entry && addressFromUriParts(parts)) || root(profile.id, "");
 }
 
-/** The entry that `parsePlace` reads back. */
+/** Formats a place as an entry of the settings, which `parsePlace` reads back. */
 export const formatPlaceEntry = (place: Address): string => place.profile + uriPath(place);
 
-/** Reads an entry of `changes.markOnDebug`. Returns a failure if it names nothing that may be marked without being asked. */
+/** Reads an entry of `changes.markOnDebug`. Returns a failure if its profile is unknown, or is a production profile. */
 export function readRunPlace(observer: Observer, entry: string): Address | Failure {
   const place = parsePlace(observer, entry);
   if (!place) return new Failure({ code: "notFound", what: text("“{0}” is not in any profile.", entry) });
@@ -29,7 +29,9 @@ export function readRunPlace(observer: Observer, entry: string): Address | Failu
   return new Failure({ code: "forbidden", what });
 }
 
-/** The failure of a place whose connection lacks consent. Reading it would open the dialog that asks for it. */
+/**
+ * Returns a failure if the user has not allowed a place's connection, since reading it would open the dialog that asks.
+ */
 export function checkConsent(observer: Observer, place: Address): Failure | undefined {
   const connection = observer.connection(place);
   if (!connection || observer.consent.isAllowed(connection)) return undefined;

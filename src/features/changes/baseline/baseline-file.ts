@@ -16,9 +16,9 @@ import { CONFLICT, findConflict, findSlip } from "./slips";
 import { reportImpossibleLines } from "./unused-lines";
 import { EMPTY_BASELINE, type UpdateOptions, updateBaseline } from "./update";
 
-/** A file for review is far smaller, and the parser blocks for about a second at this size. */
+/** The largest file that is read or written. The parser blocks for about a second at this size. */
 export const MAX_FILE_BYTES = 1024 * 1024;
-/** Another kind of YAML has a problem in each line. */
+/** The most problems that are listed, since YAML that is no baseline has one in each line. */
 const MAX_PROBLEMS = 100;
 
 const NEW_FILE = `# What a run writes, without any value. Compare a run with it: cluster-observer changes --baseline FILE --check
@@ -26,9 +26,9 @@ version: ${VERSION}
 `;
 
 export interface FileProblem {
-  /** The first line is 1. */
+  /** The line of the problem, counted from 1. */
   readonly line: number;
-  /** The offsets of the text that is wrong. */
+  /** The offset at which the wrong text begins. It reaches to `end`. */
   readonly start: number;
   readonly end: number;
   readonly why: Text;
@@ -43,16 +43,16 @@ export interface FileUpdate extends Pick<UpdateOptions, "isMerge"> {
 
 export class BaselineFile {
   readonly baseline: Baseline = EMPTY_BASELINE;
-  /** In the order of the file. If there are any, `baseline` is incomplete. */
+  /** The mistakes in the file, in their order. If there are any, `baseline` is incomplete. */
   readonly problems: FileProblem[] = [];
   private readonly parsed?: ParsedYaml;
   private readonly lines = new LineCounter();
-  /** The content with LF for each CR that ends a line by itself, which the library would take for text. */
+  /** The content with each lone CR replaced by LF, since the YAML library would take it for text. */
   private readonly source: string;
   /** The items of each mapping that was searched, by name. */
   private readonly indexes = new Map<YAMLMap, ReadonlyMap<string, Pair>>();
 
-  /** @param content absent: the file is new */
+  /** Parses the content of a file. Without content, it starts a new file. */
   constructor(private readonly content: string = NEW_FILE) {
     this.source = content.replaceAll(/\r(?!\n)/g, "\n");
     const conflict = findConflict(this.source);
@@ -70,7 +70,7 @@ export class BaselineFile {
     this.problems = this.nameSlips().sort((one, other) => one.start - other.start);
   }
 
-  /** The patterns that `ignore` keeps from being compared. That can be meant, so the file stays valid. */
+  /** Lists the patterns that `ignore` keeps from being compared. That may be intended, so the file stays valid. */
   listIgnored(): readonly FileProblem[] {
     const isIgnored = compileIgnored(this.baseline, {});
     return [...this.baseline.shapes.keys()]
@@ -95,7 +95,10 @@ export class BaselineFile {
     return same(listMarked(this), listMarked(other));
   }
 
-  /** The content with which the run passes. It is the old content if nothing had to change. Throws if it is too large. */
+  /**
+   * Returns the content with which the run passes, which is the old content if nothing had to change. Throws a
+   * `Failure` if the result is too large.
+   */
   update(own: RunShapes, { isMerge, ignore = [], background }: FileUpdate = {}): string {
     const { baseline, content, parsed } = this;
     const hasComment = (pattern: string, field?: string) =>
@@ -132,7 +135,7 @@ export class BaselineFile {
     return { line: Math.max(1, this.lines.linePos(start).line), start, end, why };
   }
 
-  /** The problems, of which those that a slip has caused are replaced by it. */
+  /** Replaces the problems that a common typing mistake has caused with one that names the mistake. */
   private nameSlips(): FileProblem[] {
     const lines = this.problems.length ? this.source.split("\n") : [];
     const slips = new Map<number, FileProblem>();
@@ -173,7 +176,7 @@ function indexItems(map: YAMLMap): ReadonlyMap<string, Pair> {
 
 const getName = ({ key }: Pair): string => `${isScalar(key) ? key.value : key}`;
 
-/** The library gives the comment above the first name to the mapping. It must stay with that name. */
+/** Attaches the comment above the first name to that name. The YAML library gives it to the whole mapping. */
 function adoptFirstComment(map: YAMLMap): void {
   const key = map.items[0]?.key;
   if (!map.commentBefore || map.flow || !isNode(key)) return;
@@ -190,7 +193,7 @@ function containsComment(item: unknown): boolean {
 /** The order of the names at each depth. Patterns, fields and groups are sorted. */
 const ORDERS: readonly (readonly string[] | undefined)[] = [FILE_KEYS, undefined, SHAPE_KEYS];
 
-/** Applies the differences between two contents to the mapping that has the first of them. */
+/** Edits a mapping whose content is `old`, so that its content becomes `now`. */
 function editMap(document: Document, map: YAMLMap, old: Plain, now: Plain, depth: number): void {
   const order = ORDERS[depth];
   const isBefore = (one: string, other: string) => (order ? order.indexOf(one) < order.indexOf(other) : one < other);

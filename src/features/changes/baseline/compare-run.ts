@@ -47,7 +47,7 @@ export type Difference =
 export interface PatternDifferences {
   readonly pattern: string;
   readonly differences: readonly Difference[];
-  /** A side is absent if it does not have the pattern. */
+  /** The shape in the baseline, which is absent for a new pattern. `seen` is absent if the run lacks the pattern. */
   readonly expected?: Shape;
   readonly seen?: SeenShape;
 }
@@ -55,7 +55,7 @@ export interface PatternDifferences {
 export interface RunComparison {
   /** The patterns that differ, sorted. */
   readonly patterns: readonly PatternDifferences[];
-  /** What is neither a difference nor a match. */
+  /** Sentences about what could not be compared, and is therefore neither a difference nor a match. */
   readonly uncompared: readonly Text[];
 }
 
@@ -115,7 +115,10 @@ const formatPlace = ({ place }: ShapeGap): string => place.replace(/\/$/, "");
 export const isMarked = ({ marked }: RunShapes, pattern: string): boolean =>
   marked.some((place) => overlapsPlace(pattern, place));
 
-/** The gaps outside of what is ignored. Those of groups are left out: they matter only for a pattern with `consumed`. */
+/**
+ * Lists the gaps outside of the ignored places. Gaps of consumer groups are left out, since they matter only for a
+ * pattern with `consumed`.
+ */
 export function listGaps(baseline: Baseline, run: RunShapes, gaps: readonly ShapeGap[]): readonly ShapeGap[] {
   const isIgnored = compileIgnored(baseline, { ...run, excluded: [], within: undefined });
   const isInside = (place: string, outer: string) => place.startsWith(outer);
@@ -177,5 +180,5 @@ export function regroupConsumed(expected: Shape, { consumed }: Shape): ReadonlyM
   return new Map([...byName].map(([name, parts]) => [name, parts.map(([, amount]) => amount).reduce(addRanges)]));
 }
 
-/** The amount for groups that could not be read. */
+/** The value of `consumed` if the groups could not be read. It allows any group to consume any amount. */
 export const UNKNOWN_GROUPS: Shape["consumed"] = new Map([["**", ANY]]);

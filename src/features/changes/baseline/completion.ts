@@ -4,16 +4,16 @@ import type { Schema } from "./schema";
 export interface Completion {
   readonly text: string;
   readonly description?: string;
-  /** True: it is a name, and a value must follow. */
+  /** True if the text is a name, which a value must follow. */
   readonly isName: boolean;
-  /** The column from which it replaces what was typed. */
+  /** The column from which the text replaces what was typed. */
   readonly start: number;
 }
 
-/** The indentation and name of a line. A pattern has colons too, but none that a space follows. */
+/** Matches the indentation and the name of a line. A pattern has colons too, but no space follows them. */
 const NAMED_LINE = /^( *)([^\s#].*?):(?: +|$)/;
 
-/** @param lines of the file, in which the one at `row` is cut at the cursor */
+/** Lists the names or values that fit at the cursor. The caller cuts the line at `row` off at the cursor. */
 export function complete(root: Schema, lines: readonly string[], row: number): readonly Completion[] {
   const line = lines[row] ?? "";
   if (/(?:^|\s)#/.test(line)) return [];
@@ -34,7 +34,7 @@ export function complete(root: Schema, lines: readonly string[], row: number): r
 const enter = ({ properties = {}, additionalProperties }: Schema, name: string): Schema =>
   (Object.hasOwn(properties, name) ? properties[name] : additionalProperties) || {};
 
-/** The names above a line, the outermost first. */
+/** The names of the mappings that contain a line, with the outermost first. */
 function listParents(lines: readonly string[], row: number, indent: number): readonly string[] {
   const parents: string[] = [];
   for (let [at, depth] = [row - 1, indent]; at >= 0 && depth > 0; at--) {

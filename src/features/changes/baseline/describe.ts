@@ -11,7 +11,7 @@ import { type CountName, type FieldShape, type Range, type TtlShape, VALUE_TYPES
 
 /** A difference in the notation of the file. A side is absent if the file would have no such line. */
 export interface DifferenceLine {
-  /** `deleted`, `ttl`, `fields.total`, `consumed.billing` */
+  /** The name of the line, such as `deleted`, `ttl`, `fields.total` or `consumed.billing`. */
   readonly fact: string;
   readonly expected?: string;
   readonly actual?: string;
@@ -37,7 +37,10 @@ export function toLine(difference: Difference): DifferenceLine {
   }
 }
 
-/** Short phrases, such as "3 deleted before, none now". Fields that came or went share one. */
+/**
+ * Describes the differences of a pattern in short phrases, such as "3 deleted before, none now". All new fields share
+ * one phrase, and so do all missing ones.
+ */
 export function describeDifferences(of: PatternDifferences): readonly Text[] {
   const fields = of.differences.flatMap((one) => (one.kind === "field" && !(one.expected && one.actual) ? one : []));
   const shared = [...Map.groupBy(fields, ({ actual }) => actual !== undefined)].map(([isNew, all]) =>

@@ -25,41 +25,41 @@ import type { SeenTtls } from "./ttl";
 
 /** What one run did to the items of a pattern. */
 export interface SeenShape extends Shape, SplitPattern, SeenTtls {
-  /** In parts, so that adding shapes copies no long list. */
+  /** The changes of the pattern. They are kept in several lists, so that adding shapes copies no long one. */
   readonly changes: readonly (readonly Change[])[];
-  /** For each field and type, the first item that has it; see `toExampleId`. */
+  /** The first item that has each field with each type. `toExampleId` gives the keys. */
   readonly examples: ReadonlyMap<string, Change>;
-  /** True: some values could not be read, so they may have further fields. */
+  /** True if some values could not be read, so that there may be further fields. */
   readonly hasUnreadValues: boolean;
-  /** See `findNamedPattern`. */
+  /** The wider pattern that applies if enough names differ only in a word, such as `cart:*` for `cart:ann`. */
   readonly namedPattern?: string;
 }
 
 export const toExampleId = (path: string, type: ValueType): string => `${type} ${path}`;
 
-/** The chroot of a connection, or the marked place of one that could have it as its chroot. */
+/** The chroot of a connection, or a marked path that may have been the chroot when the baseline was written. */
 export interface RunRoot {
-  /** `zookeeper/clinic` */
+  /** The root as a pattern, such as `zookeeper/clinic`. */
   readonly pattern: string;
   readonly isChroot: boolean;
 }
 
 export interface RunShapes {
-  /** By the pattern that follows from each name alone. */
+  /** The shapes, by the pattern that each name has without a baseline. `regroupShapes` fits them to one. */
   readonly shapes: ReadonlyMap<string, SeenShape>;
-  /** The places of the mark; see `overlapsPlace`. */
+  /** The marked places, each as the text with which its patterns begin. */
   readonly marked: readonly string[];
-  /** The databases that those places are in, such as `redis/2/`. */
+  /** The databases of the marked places, such as `redis/2/`. */
   readonly databases: readonly string[];
   readonly roots?: readonly RunRoot[];
   readonly gaps: readonly ShapeGap[];
-  /** See `FormerNames`. */
+  /** Maps the names that an older baseline may have to those of this run, in which more is hidden. */
   readonly formerNames?: ReadonlyMap<string, string>;
   /** Places that the user has left out of the report. */
   readonly excluded?: readonly string[];
   /** The one place that the report is narrowed to. */
   readonly within?: string;
-  /** Undefined if the connection is not marked. */
+  /** Writes an address like the entries of `marked`. Returns undefined if its connection is not marked. */
   toPlace(address: Address): string | undefined;
 }
 
@@ -68,7 +68,7 @@ type LeftOut = Pick<RunShapes, "excluded" | "within">;
 const isLeftOut = ({ excluded = [], within }: LeftOut, pattern: string): boolean =>
   excluded.some((place) => overlapsPlace(pattern, place)) || (within !== undefined && !overlapsPlace(pattern, within));
 
-/** An entry of `ignore` may omit its system and database. */
+/** Returns a test for the names that match an entry of `ignore`. An entry may omit its system and database. */
 function compileEntries(entries: readonly string[]): (name: string) => boolean {
   const globs = entries.flatMap((glob) => [glob, `*/${glob}`]).map(textGlobber);
   return (name) => globs.some((matches) => matches(name));
@@ -87,8 +87,8 @@ export function compileIgnored(baseline: Baseline, run: LeftOut): (pattern: stri
 }
 
 /**
- * The entries that `ignore` lacks for what the user has left out of a run, so that the command line leaves out the same.
- * @param run aligned with the baseline
+ * Lists the entries that `ignore` lacks for what the user has left out of a run, so that the command line leaves out
+ * the same. Pass the run through `alignDatabases` first.
  */
 export function listExclusions(baseline: Baseline, run: RunShapes): readonly string[] {
   const isMarked = (place: string) => run.marked.some((one) => place.startsWith(one) || one.startsWith(place));
@@ -134,7 +134,7 @@ export function regroupShapes(baseline: Baseline, run: RunShapes): ReadonlyMap<s
   );
 }
 
-/** The patterns with a wildcard, by what precedes it, so that a thousand of them are not tried for each name. */
+/** An index of the patterns with a wildcard by the text before it, so that each name is tested against few of them. */
 class Globs {
   private readonly byHead: ReadonlyMap<string, readonly (readonly [pattern: string, shape: Shape])[]>;
   private readonly headLengths: readonly number[];
@@ -147,7 +147,10 @@ class Globs {
     );
   }
 
-  /** Those that may match. A wildcard takes no other type and no `cart:undefined`, which a comparison should show. */
+  /**
+   * Lists the globs that may match a pattern. A wildcard covers neither another type nor a name such as
+   * `cart:undefined`, since a comparison should show those.
+   */
   list(pattern: string, shape: Shape): readonly string[] {
     if (hasPlaceholder(pattern)) return [];
     return this.headLengths
@@ -159,7 +162,10 @@ class Globs {
 export const hasTypesOf = ({ types: allowed }: Shape, { types = [] }: Shape): boolean =>
   !allowed || types.every((type) => allowed.includes(type));
 
-/** Braces are also the hash tags of Redis. */
+/**
+ * Whether a pattern contains a placeholder such as `undefined`. Braces do not count, since Redis uses them for hash
+ * tags.
+ */
 export const hasPlaceholder = (pattern: string): boolean => (findPlaceholder(pattern)?.kind ?? "braces") !== "braces";
 
 /** Whether a pattern has only the stray letters of a token where a glob has its `*`, as `session:xk*` for `session:*`. */
@@ -172,8 +178,8 @@ function isTokenOf(glob: string, pattern: string): boolean {
 }
 
 /**
- * A run together with what was written after its end. Another run may see those writes on top of its own, and this one
- * may have counted as many as its own.
+ * Widens the counts of a run in both directions by what was written after its end. Another run may see such writes on
+ * top of its own, and the counts of this run may already include as many.
  */
 export function addBackground(run: RunShapes, background: RunShapes): RunShapes {
   const spread = (own = ZERO, extra = ZERO): Range => ({
@@ -193,7 +199,10 @@ export function addBackground(run: RunShapes, background: RunShapes): RunShapes 
   return { ...run, shapes, gaps: [...run.gaps, ...background.gaps] };
 }
 
-/** Background work is caught at any moment, so a flag or counter that it keeps may be zero or not. */
+/**
+ * Allows a field to be zero or positive if it is either. Background work is seen at a random moment, so its flags and
+ * counters may be in any state.
+ */
 const allowZeroAndMore = (field: FieldShape): FieldShape =>
   field.types.some((type) => type === "zero" || type === "positive number" || type === "positive decimal")
     ? { ...field, types: unite(field.types, ["zero", "positive number"]) }

@@ -17,11 +17,11 @@ export interface Schema {
   readonly pattern?: string;
   readonly minimum?: number;
   readonly enum?: readonly (number | boolean)[];
-  /** What an editor offers. */
+  /** The values that an editor offers as completions. */
   readonly examples?: readonly string[];
 }
 
-/** A name without anything after it is null in YAML, and counts as an empty mapping. */
+/** The JSON types of a mapping. A name with nothing after it is null in YAML, and counts as an empty mapping. */
 const MAPPING = ["object", "null"];
 
 export function buildSchema(render: RenderText): Schema {

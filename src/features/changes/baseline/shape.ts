@@ -1,7 +1,7 @@
 // The shape of a run: for each pattern of names, how much it wrote and what the values look like, without any value.
 // A baseline is the shape that is expected. Both have the same form, so an earlier run can serve as a baseline.
 
-/** Both ends are included. An exact number has equal ends, and a count that a gap has cut has no upper end. */
+/** A range that includes both ends. An exact number has equal ends, and a count that a gap has cut has no upper end. */
 export interface Range {
   readonly min: number;
   readonly max: number;
@@ -20,7 +20,10 @@ export const spanRanges = (one: Range, other: Range): Range => ({
   max: Math.max(one.max, other.max),
 });
 
-/** In the order of the file. "written" is added or changed, since what one run adds, the next one changes. */
+/**
+ * The names of the counts, in the order of the file. "written" means added or changed, since the next run changes what
+ * one run has added.
+ */
 export const COUNT_NAMES = [
   "written",
   "deleted",
@@ -32,7 +35,10 @@ export const COUNT_NAMES = [
 
 export type CountName = (typeof COUNT_NAMES)[number];
 
-/** Runs have the sign of a number, so "number", "decimal" and "any" occur only where a user has written them. */
+/**
+ * The types of fields. A run records the sign of a number, so "number", "decimal" and "any" occur only where a user has
+ * written them.
+ */
 export const VALUE_TYPES = [
   "positive number",
   "zero",
@@ -58,7 +64,7 @@ export const VALUE_TYPES = [
 
 export type ValueType = (typeof VALUE_TYPES)[number];
 
-/** The types that runs have for numbers. */
+/** The types that a run records for numbers. */
 export const SIGNS: readonly ValueType[] = [
   "positive number",
   "zero",
@@ -72,56 +78,62 @@ export interface FieldShape {
   readonly types: readonly ValueType[];
   /** Which values have the field: all, at least one, or perhaps none. */
   readonly presence: "all" | "some" | "optional";
-  /** How many values have it. A baseline has this only for "some", and it is compared only if their total is the same. */
+  /**
+   * The number of values that have the field. A baseline has it only for "some", and it is compared only if the total
+   * number of values is the same.
+   */
   readonly count?: number;
 }
 
-/** By path, such as `items[].price`. */
+/** The shapes of fields by their paths, such as `items[].price`. */
 export type Fields = ReadonlyMap<string, FieldShape>;
 
 /** The times to live that are allowed. */
 export interface TtlShape {
-  /** True: an item may have none. */
+  /** True if an item may have no time to live. */
   readonly none: boolean;
-  /** True: an item may keep the one that it had before the run, whatever is left of it. */
+  /** True if an item may keep the time to live that it had before the run, however much is left of it. */
   readonly kept: boolean;
-  /** In milliseconds. */
+  /** The allowed times to live, in milliseconds. */
   readonly range?: Range;
 }
 
 /** What happens to the items of one pattern. An absent count is zero; absent types, TTL and fields are not compared. */
 export interface Shape {
-  /** True: a run may also leave the pattern alone. */
+  /** True if a run may also leave the pattern alone. */
   readonly isOptional?: boolean;
   readonly counts: ReadonlyMap<CountName, Range>;
-  /** By the name of the group. */
+  /** The amount that each consumer group consumes, by its name. */
   readonly consumed: ReadonlyMap<string, Range>;
-  /** The systems' types of the items, such as `hash`. */
+  /** The types of the items as their system names them, such as `hash`. */
   readonly types?: readonly string[];
   readonly ttl?: TtlShape;
   readonly fields?: Fields;
 }
 
-/** Files of version 0.5.0 have no `messages`, so a pattern without that count allows any number. A run states its zero. */
+/**
+ * Whether a count is compared. Files of version 0.5.0 have no `messages`, so a pattern without that count allows any
+ * number. A run therefore records it even if it is zero.
+ */
 export const isComparedCount = (expected: Shape | undefined, name: CountName): boolean =>
   name !== "messages" || !expected || expected.counts.has(name);
 
 export const EMPTY_SHAPE: Shape = { counts: new Map(), consumed: new Map() };
 
-/** A place that was not read completely, and what may be too low in it. */
+/** A place that was not read completely, so that its counts may be too low. */
 export interface ShapeGap {
-  /** See `overlapsPlace`. */
+  /** The place, as the text with which its patterns begin. */
   readonly place: string;
-  /** "written": only names were compared, so deletions are known. */
+  /** The counts that may be too low. With "written", only names were compared, so the deletions are known. */
   readonly affects: "all" | "written" | "consumed";
 }
 
 export interface Baseline {
-  /** By pattern, such as `redis/2/cart:*`. */
+  /** The expected shapes by their patterns, such as `redis/2/cart:*`. */
   readonly shapes: ReadonlyMap<string, Shape>;
   /** Globs of the patterns that are not compared. One that ends with a slash excludes a place; see `compileExcluded`. */
   readonly ignore: readonly string[];
-  /** Only of an earlier run. A file has none, since a partial run is not saved. */
+  /** The gaps of an earlier run that serves as the baseline. A file has none, since a partial run is not saved. */
   readonly gaps?: readonly ShapeGap[];
 }
 
@@ -150,7 +162,7 @@ export const uniteTtls = (one: TtlShape, other: TtlShape): TtlShape => ({
   range: one.range && other.range ? spanRanges(one.range, other.range) : (one.range ?? other.range),
 });
 
-/** A zero among other numbers is chance, so "zero" is a type only if all numbers are zero. */
+/** Removes "zero" if there are other numbers, since a zero among them occurs by chance. */
 export const withoutStrayZero = (types: readonly ValueType[]): readonly ValueType[] =>
   types.some((type) => type !== "zero" && SIGNS.includes(type)) ? types.filter((type) => type !== "zero") : types;
 

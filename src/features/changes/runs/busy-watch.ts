@@ -12,13 +12,16 @@ import type { PlaceMark } from "../marks/place-mark";
 import { startReading } from "../marks/reading";
 import { type BusyPlace, findBusyPlaces } from "./busy-places";
 
-/** The short periods find fast writers early. The long ones find slower writers, and drop a worker that has finished. */
+/**
+ * The periods that are watched in turn. The short ones find fast writers early. The long ones find slower writers, and
+ * drop a worker that has finished.
+ */
 const PERIODS_MS = [2_000, 4_000, 8_000, 16_000];
-/** A larger place is not watched, since each period reads it twice. */
+/** The number of items from which a place is not watched, since each period reads it twice. */
 const MAX_WATCHED_ITEMS = 50_000;
 
 export interface SeenBusyPlace extends BusyPlace {
-  /** True: it was also seen changing before the mark was taken. */
+  /** True if the place was already seen changing before the mark was taken. */
   readonly wasBusyBefore: boolean;
 }
 
@@ -29,16 +32,16 @@ export class BusyWatch {
   private readonly listeners = new Listeners();
   private watching = new AbortController();
   private markId?: string;
-  /** What was seen before that mark, and after its comparison. */
+  /** The places that were busy before the mark with `markId`. `after` has those that were busy after its comparison. */
   private before: readonly BusyPlace[] = [];
   private after?: readonly BusyPlace[];
 
   readonly onDidChange = this.listeners.add;
 
-  /** @param wait resolves after these milliseconds, or when the signal aborts */
+  /** `wait` must resolve after the given milliseconds, or when the signal aborts. */
   constructor(private readonly wait: (ms: number, signal: AbortSignal) => Promise<unknown>) {}
 
-  /** The latest evidence about the places of a mark. */
+  /** Lists the places within a mark that were busy when they were last watched. */
   list({ id, places }: Omit<WatchedMark, "placeMarks">): readonly SeenBusyPlace[] {
     return (this.after ?? this.before)
       .filter(({ address }) => places.some((place) => containsAddress(place, address)))
@@ -48,7 +51,10 @@ export class BusyWatch {
       }));
   }
 
-  /** Resolves when the last period is over, or when it is stopped. @param run the changes since the mark */
+  /**
+   * Watches the places of a mark after a run, whose changes are `run`. Resolves when the last period is over, or when
+   * the watch is stopped.
+   */
   async watch({ id, placeMarks }: WatchedMark, run: readonly Change[]): Promise<void> {
     this.stop();
     this.watching = new AbortController();
@@ -75,13 +81,15 @@ export class BusyWatch {
     }
   }
 
-  /** Called before a run or a restore, whose writes would be taken for those of others. */
+  /** Ends the watch. Call it before a run or a restore, whose writes would be taken for those of other programs. */
   stop(): void {
     this.watching.abort();
   }
 }
 
-/** A place that cannot be read gives no evidence. Nothing claims that it is quiet, so its failure is not reported. */
+/**
+ * Leaves out the calls that reject with a `Failure`. They need no report, since nothing claims that a place is quiet.
+ */
 async function keepSuccesses<T>(calls: readonly Promise<T>[]): Promise<readonly T[]> {
   return (await Promise.allSettled(calls)).flatMap((result) => {
     if (result.status === "fulfilled") return [result.value];

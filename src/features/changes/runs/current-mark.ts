@@ -10,23 +10,23 @@ import type { CompareOptions, Mark } from "../mark";
 /** What is known of the program at a comparison. */
 export type RunState = Pick<CompareOptions, "isPaused" | "isRestarted" | "hasEnded">;
 
-/** The mark of a window. Immutable: each change creates a new state. */
+/** The state of a window's mark. It is immutable, so each change creates a new object. */
 export interface MarkState<M = Mark> extends RunState {
-  /** "checking": `report` has all changes, and rules may still add findings */
+  /** The current step. During "checking", `report` has all changes, but rules may still add findings. */
   readonly phase: "none" | "marking" | "marked" | "comparing" | "checking";
-  /** while marking: the previous one */
+  /** The current mark. While a new one is being taken, it is still the previous one. */
   readonly mark?: M;
-  /** number of items read so far, while marking or comparing */
+  /** The number of items that the running mark or comparison has read so far. */
   readonly progress?: number;
-  /** the last comparison with `mark`, also while the next one runs */
+  /** The last comparison with `mark`. It stays while the next one runs. */
   readonly report?: JudgedReport;
-  /** true: `report` may lack findings, since its rules are still being checked or were stopped */
+  /** True if `report` may lack findings, since its rules are still being checked or were stopped. */
   readonly isPartial?: boolean;
-  /** What `report` leaves out; absent if no place is excluded. */
+  /** The counts of what `report` leaves out. They are absent if no place is excluded. */
   readonly excluded?: ExcludedCounts;
-  /** The gaps of `mark` outside of the excluded places; absent if no place is excluded. */
+  /** The gaps of `mark` outside of the excluded places. They are absent if no place is excluded. */
   readonly markGaps?: readonly Gap[];
-  /** of the last request */
+  /** The reason why the last mark or comparison failed. */
   readonly failure?: Failure;
 }
 
@@ -42,14 +42,14 @@ export class CurrentMark<M extends Pick<Mark, "compare" | "coverage"> = Mark> {
   state: MarkState<M> = { phase: "none" };
   private readonly listeners = new Listeners();
   private exclusion = new Exclusion([]);
-  /** The state before the exclusion, which can be undone. */
+  /** The state with the excluded places still in it, so that the user can include them again. */
   private whole = this.state;
   private running?: AbortController;
   private marking?: Promise<unknown>;
 
   readonly onDidChange = this.listeners.add;
 
-  /** @param chooseShapes says how the run of a mark is compared with the previous one; absent: it is not */
+  /** `chooseShapes` says how the run of a mark is compared with the previous run. Without it, runs are not compared. */
   constructor(private readonly chooseShapes?: (mark: M) => CompareOptions["shapes"]) {}
 
   get excludedPlaces(): readonly Address[] {
@@ -142,7 +142,10 @@ export class CurrentMark<M extends Pick<Mark, "compare" | "coverage"> = Mark> {
     }
   }
 
-  /** Also ends what a finished request has left running, such as the other places after a failure. */
+  /**
+   * Aborts the current request. That also ends what a finished one has left running, such as other places after a
+   * failure.
+   */
   private cancel(): void {
     this.running?.abort();
     this.running = undefined;

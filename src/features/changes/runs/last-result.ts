@@ -18,7 +18,7 @@ import type { Mark } from "../mark";
 import type { MarkState } from "./current-mark";
 import { countKinds } from "./mark-summary";
 
-/** The longest list of a result. Its total says how much was left out. */
+/** The most lines that are kept of each list. The list's `total` also counts the others. */
 const MAX_LINES = 1_000;
 
 const listOf = <S extends v.GenericSchema>(line: S) => v.object({ total: v.number(), lines: v.array(line) });
@@ -30,17 +30,18 @@ const toList = <T, L>(all: readonly T[], toLine: (one: T) => L) => ({
 const PATTERN_LINES = listOf(v.object({ pattern: v.string(), aspect: v.string(), values: v.array(v.string()) }));
 const DIFFERENCES = v.object({ ...PATTERN_LINES.entries, uncompared: v.array(v.string()) });
 
-/** The stored format, with texts in the language of that time. Later versions must still read it. */
+/** The stored format, which later versions must still read. Its texts are in the language that the editor had then. */
 const LAST_RESULT = v.object({
-  /** Absent: the user started the program. */
+  /** The launch or task. It is absent if the user marked and ran the program by hand. */
   run: v.optional(v.object({ name: v.string(), isTask: v.boolean() })),
   places: v.array(v.string()),
   comparedAt: v.number(),
   changes: v.number(),
-  /** The numbers of excluded changes, findings, warnings and consumers together, and of ignored findings. */
+  /** The number of excluded changes, findings, gaps and consumers together. */
   excluded: v.number(),
+  /** The number of ignored findings. */
   ignored: v.number(),
-  /** True: something could not be read or checked. */
+  /** True if something could not be read or checked. */
   isPartial: v.boolean(),
   findings: listOf(
     v.object({
@@ -51,7 +52,7 @@ const LAST_RESULT = v.object({
   ),
   /** The number of earlier findings that the run could not check. */
   unchecked: v.number(),
-  /** Absent: there was no previous run. */
+  /** The differences from the previous run. They are absent if there was none. */
   differences: v.optional(DIFFERENCES),
   counts: PATTERN_LINES,
 });
@@ -61,11 +62,14 @@ export type NamedRun = NonNullable<LastResult["run"]>;
 export type PatternLines = v.InferOutput<typeof PATTERN_LINES>;
 export type ListedDifferences = v.InferOutput<typeof DIFFERENCES>;
 
-/** Undefined if there is none, or if it is damaged or from a newer version. */
+/** Validates a stored result. Returns undefined if there is none, or if it does not have the known format. */
 export const readLastResult = (stored: unknown): LastResult | undefined =>
   v.is(LAST_RESULT, stored) ? stored : undefined;
 
-/** Undefined unless a comparison has ended with the shape of a whole run, which a paused program does not have. */
+/**
+ * Reduces a comparison to what is stored. Returns undefined if it has no shapes, as while it is running or the program
+ * is paused.
+ */
 export function toLastResult(
   { mark, report, excluded }: MarkState<Pick<Mark, "places">>,
   run: NamedRun | undefined,

@@ -7,10 +7,10 @@ import { listShownGaps, type MarkState } from "./current-mark";
 /** The state of the window's mark in a few words. */
 export interface MarkSummary {
   readonly isBusy: boolean;
-  /** the mark's age, or the counts of the last comparison */
+  /** The phrases of the summary, which begin with the mark's age or with the counts of the last comparison. */
   readonly parts: readonly Text[];
   readonly findings: number;
-  /** the lines of a tooltip */
+  /** The lines of the tooltip. */
   readonly details: readonly Text[];
 }
 
@@ -21,10 +21,10 @@ const FIGURES: Readonly<Record<ChangeKind, (number: Text) => Text>> = {
   changed: (number) => text("{0} changed", number),
   deleted: (number) => text("{0} deleted", number),
 };
-/** The summary is rebuilt each second, and a report may have a million changes. */
+/** The counts of each list of changes. The summary is rebuilt each second, and a report may have 500,000 changes. */
 const knownCounts = new WeakMap<readonly Change[], Counts>();
 
-/** undefined: there is no mark */
+/** Summarizes a state for the status bar. Returns undefined if there is no mark, and none is being taken. */
 export function summarizeMark(
   state: MarkState<Pick<Mark, "takenAt" | "coverage">>,
   now: number,
@@ -61,7 +61,7 @@ function formatAge(time: number, now: number): Text {
   return passed < 1_000 || passed >= 60_000 ? age(time) : text("{0} ago", duration(passed));
 }
 
-/** Leaves out what has only expired. */
+/** Counts the changes of each kind, without the items that have only expired. */
 export function countKinds(changes: readonly Change[]): Counts {
   let counts = knownCounts.get(changes);
   if (!counts) {
