@@ -114,6 +114,25 @@ describe("the Overview", () => {
     assert.match(show([looping, reader("b", "t", "NO_COMMIT")]).remarks[1]?.text ?? "", /of a keep rejoining/);
   });
 
+  it("notes causes beside harmless verdicts, lost records first, and omits unstable members that have a card", () => {
+    const withCause = (name: string, state: VerdictState, id: string) =>
+      reader(name, "t", state, { cause: { id, text: verbatim("Why."), fix: verbatim("Fix.") } });
+    const { remarks } = show([
+      withCause("a", "OK", "unstable-members"),
+      withCause("b", "FALLING_BEHIND", "unstable-members"),
+      withCause("c", "OK", "unwritten-topic"),
+      withCause("d", "OK", "deleted-unread"),
+    ]);
+    assert.deepEqual(
+      remarks.filter(({ note }) => note === "Why. Fix.").map(({ text }) => text),
+      [
+        "Records were probably deleted before d read them.",
+        "The consumers of c may read the wrong topic.",
+        "The members of a keep leaving and rejoining.",
+      ],
+    );
+  });
+
   it("lists what has ended, newest first, and lets no crowd of groups hide a restart", () => {
     const base = { names: [], text: verbatim("Over."), from: 0 };
     const groups = ["a", "b", "c", "d", "d"].map((id, at) => ({ ...base, kind: "group" as const, id, to: at + 1 }));
