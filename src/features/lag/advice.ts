@@ -54,7 +54,10 @@ const BY_KIND: Readonly<Record<LagKind, (group: GroupLag) => Text | undefined>> 
   },
 };
 
-/** Undefined if there is nothing to do, or if the group has a cause, which brings its own fix. */
+/**
+ * Says what to do about a group's verdict. Returns undefined if there is nothing to do, or if the group has a cause,
+ * which brings its own fix.
+ */
 export const chooseAdvice = (group: GroupLag): Text | undefined =>
   group.cause ? undefined : BY_KIND[group.sample.kind](group);
 

@@ -2,7 +2,7 @@
 import { at, type LagSeries } from "./series";
 import type { GroupLag } from "./snapshot";
 
-/** A burst has at least so many records, at so many times the median rate. */
+/** A burst has at least this many records, which arrive at `MIN_FACTOR` times the median rate or faster. */
 const MIN_RECORDS = 1_000;
 const MIN_FACTOR = 10;
 /** The records per second that stand in for a lower median, since a quiet topic gets none between most samples. */
@@ -20,7 +20,7 @@ interface Burst extends Interval {
 
 const measureRate = ({ from, to, records }: Interval): number => (1_000 * records) / (to - from);
 
-/** The bursts that have ended. Of the groups that read a topic, the first one that shows any tells them. */
+/** Lists the bursts that have ended. Those of a topic come from the first group whose history shows any. */
 export function listBursts(groups: readonly GroupLag[]): readonly Burst[] {
   const byTopic = new Map<string, readonly Burst[]>();
   for (const { sample, series } of groups) {
@@ -38,7 +38,7 @@ export function listBursts(groups: readonly GroupLag[]): readonly Burst[] {
   return [...byTopic.values()].flat();
 }
 
-/** The bursts that have ended in some rows together, oldest first. */
+/** Finds the bursts that have ended in the sum of some partitions, oldest first. */
 export function findBursts(series: LagSeries, rows: readonly number[], minRecords = MIN_RECORDS): readonly Interval[] {
   const written = rows.reduce((sum, row) => sum + (at(series.ends, series.cell(row, series.head)) || 0), 0);
   if (written < minRecords) return [];
@@ -68,7 +68,7 @@ function listIntervals(series: LagSeries, rows: readonly number[]): readonly Int
   return intervals;
 }
 
-/** The median is by time, since recent samples are closer together. */
+/** The median rate, weighted by time, since recent samples are closer together. */
 function findMedianRate(intervals: readonly Interval[]): number {
   let left = intervals.reduce((sum, { from, to }) => sum + to - from, 0) / 2;
   for (const interval of intervals.toSorted((one, other) => measureRate(one) - measureRate(other))) {

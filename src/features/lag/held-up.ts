@@ -1,17 +1,23 @@
 import { LIMITS } from "./facts";
 import type { GroupLag, PartitionLag, VerdictState } from "./snapshot";
 
-/** Max partitions whose records are shown. “Open Next Record” is there for the others. */
+/** The maximum number of partitions whose records are shown. “Open Next Record” is there for the others. */
 const MAX_RECORDS = 3;
 
 /** The verdicts of a partition whose consumer may fail on its next record, the most certain first. */
 const HELD_UP: readonly VerdictState[] = ["STALLED", "SILENT", "STOPPED", "REBALANCING"];
 
-/** A stalled group rebalances while its consumers stop or restart. A healthy one has no old record waiting then. */
+/**
+ * Whether a partition's consumer may fail on its next record. A stalled group rebalances while its consumers stop or
+ * restart, but a healthy one has no old record waiting then.
+ */
 const isHeldUp = ({ verdict: { state }, sample, timeLag }: PartitionLag): boolean =>
   HELD_UP.includes(state) && !!sample.lag && (state !== "REBALANCING" || (timeLag?.ms ?? 0) >= LIMITS.settle);
 
-/** The partitions whose next records are shown. In a share group, any record can be the one that is held up. */
+/**
+ * Lists the partitions whose next records are shown. A share group has none, since any of its records can be the one
+ * that is held up.
+ */
 export function listHeldUp({ sample, partitions, cause }: GroupLag): readonly PartitionLag[] {
   if (sample.kind !== "group" || sample.type === "share" || cause?.clearsRecord) return [];
   // A paused connector explains the standstill, and its tasks would never leave the group for a skip.
@@ -24,6 +30,9 @@ export function listHeldUp({ sample, partitions, cause }: GroupLag): readonly Pa
   return [...new Set([...firsts, ...sorted])].slice(0, MAX_RECORDS);
 }
 
-/** By the age of the next record, so that a stalled partition stays first when the others stop and their lag grows. */
+/**
+ * Orders partitions by the age of their next record, so that a stalled one stays first when the others stop and their
+ * lag grows.
+ */
 const oldestFirst = (one: PartitionLag, other: PartitionLag): number =>
   (other.timeLag?.ms ?? 0) - (one.timeLag?.ms ?? 0) || Number((other.sample.lag ?? 0n) - (one.sample.lag ?? 0n));

@@ -7,11 +7,11 @@ import { text } from "../../core/text";
 
 /** What the list of a queue's active jobs shows beyond their number. */
 export interface ActiveJobFigures {
-  /** The longest time in milliseconds that one of them had been active when they were read. */
+  /** The longest time in milliseconds that a job had been active when the list was read. */
   readonly activeFor?: number;
-  /** The active jobs whose worker is known to be gone. */
+  /** The number of active jobs whose worker is known to be gone. */
   readonly abandoned?: number;
-  /** True: some active jobs were not read. */
+  /** Whether some active jobs were not read. */
   readonly isActiveUnread?: boolean;
 }
 
@@ -38,18 +38,21 @@ export function toJobRow(jobs: JobRow): GroupSample {
 
 export const getJobs = (queue: JobRowFigures | undefined): JobRow | undefined => queue?.jobs;
 
-/** Undefined unless the row is a job queue. */
+/** The figures of a job queue, or undefined for any other row. */
 export const jobFigures = ({ partitions }: GroupSample): JobQueueSample | undefined => getJobs(partitions[0]?.queue);
 
-/** The failed jobs that a queue has kept. 0 for other rows, and if their number is unknown. */
+/** Counts the failed jobs that a queue has kept. Returns 0 for other rows, and if the number is unknown. */
 export const countFailedJobs = (sample: GroupSample): number => jobFigures(sample)?.failed ?? 0;
 
-/** What selects a row in options and ignores. Queues of several libraries or databases may share a plain name. */
+/**
+ * Lists the names by which an option or an ignore rule can select a row. Queues of several libraries or databases may
+ * share a plain name.
+ */
 export function listRowNames(sample: GroupSample): readonly string[] {
   const jobs = jobFigures(sample);
   return jobs ? [sample.id, jobs.name] : [sample.id];
 }
 
-/** `invoices (BullMQ)`, and `invoices (BullMQ, db2)` in another database. */
+/** Names a queue as `invoices (BullMQ)`, or as `invoices (BullMQ, db2)` outside of database 0. */
 export const formatQueueName = ({ name, library, db }: JobQueue): string =>
   `${shown(name)} (${library}${db ? `, db${db}` : ""})`;

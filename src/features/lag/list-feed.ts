@@ -17,14 +17,14 @@ const [MAX_FOLLOWED_ROWS, MAX_FOLLOWED_BYTES] = [1_000, 4 * 1024 * 1024];
 export const MAX_LIST_BYTES = 16 * 1024 * 1024;
 
 export interface RowList<T> {
-  /** By the IDs of their rows, in the server's order. */
+  /** The items by the IDs of their rows, in the server's order. */
   readonly items: ReadonlyMap<string, T>;
   readonly hasMore: boolean;
   /** The approximate size of the items. */
   readonly bytes: number;
-  /** True: the list changed between two of its pages, so items may be missing. */
+  /** Whether the list changed between two of its pages, so that items may be missing. */
   readonly hasShifted?: boolean;
-  /** The trace that reading it leaves at the server, beyond that of Consumer Lag. */
+  /** The trace that reading the list leaves at the server, beyond that of Consumer Lag. */
   readonly trace?: Text;
 }
 
@@ -36,11 +36,17 @@ export interface ListRequest<Tab> {
 }
 
 export interface ListSource<T, Tab> {
-  /** The ID of the queue or group; undefined while there is none. The feed keeps the first answer. */
+  /**
+   * Returns the ID of the queue or group to follow, or undefined while there is none. The feed keeps the first ID that
+   * it gets.
+   */
   chooseSubject(lag: LagSnapshot): string | undefined;
   /** Returns the wanted tab if it is valid, and otherwise the one to start with. */
   chooseTab(wanted: string | undefined, group: GroupLag | undefined): Tab;
-  /** The tab whose rows are counted by kind. It starts with more, since the first hundred may all be of the rarest. */
+  /**
+   * The tab whose rows are counted by kind. It starts with more rows, since the first hundred may all be of the rarest
+   * kind.
+   */
   readonly countedTab?: Tab;
   read(request: ListRequest<Tab>, signal: AbortSignal): Promise<RowList<T>>;
   subscribe(options: SubscribeOptions<LagSnapshot>): Subscription<LagSnapshot>;
@@ -57,17 +63,17 @@ interface TakenList<T> extends RowList<T> {
 export interface ListSnapshot<T, Tab> {
   readonly lag: LagSnapshot;
   readonly id?: string;
-  /** Absent if the lag monitor does not know the queue or group. */
+  /** The row of the queue or group in Consumer Lag. It is absent if the lag monitor does not know it. */
   readonly group?: GroupLag;
   readonly tab: Tab;
-  /** Absent until the tab has been read. */
+  /** The items of the tab. They are absent until it has been read. */
   readonly list?: TakenList<T>;
   readonly isLoading: boolean;
   /** Why the list does not follow the server; absent if it does. */
   readonly heldBy?: "size" | "trace";
   /** The item of the open row. It stays after it has left the list, since the user may still be reading it. */
   readonly open?: { readonly row: string; readonly item: T };
-  /** Absent if there is no more, or no room for it. */
+  /** Reads a longer list. It is absent if there are no more items, or no room for them. */
   readonly loadMore?: () => void;
   refresh(): void;
 }
@@ -114,7 +120,7 @@ export class ListFeed<T, Tab extends string> implements Subscription<ListSnapsho
     if (resumes && !this.reading && !this.subscription.state.failure && !endsPolling(this.failure)) void this.load();
   }
 
-  /** All rows have their details already. */
+  /** Does nothing, since all rows have their details already. */
   setVisibleRows(): void {}
 
   /** A panel calls this for the details of each opened row, so only a missing snapshot is read. */

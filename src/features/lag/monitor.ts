@@ -15,46 +15,49 @@ import { addQueries, type QueryRows, withQueryPast } from "./query-rows";
 import { type GroupLag, isStanding, type LagSnapshot } from "./snapshot";
 import { LagTracker } from "./tracker";
 
-/** Runs one call on the connection's lag source: opens the session where there is none, and keeps the deadline. */
+/** Runs one call on the connection's lag source within the deadline, and opens the session if necessary. */
 type RunLag = <T>(signal: AbortSignal, call: (source: LagSource, signal: AbortSignal) => Promise<T>) => Promise<T>;
 
 interface LagMonitorParts extends Omit<MonitorParts<LagSnapshot>, "read"> {
   readonly run: RunLag;
-  /** Undefined for a system without job queues. */
+  /** Samples the job queues. Returns undefined for a system without them. */
   sampleJobs?(signal: AbortSignal): Promise<JobQueuesSample> | undefined;
-  /** Absent: the active jobs are not read, and the verdicts say so. */
+  /** Reads the jobs of a queue. Without it, the active jobs are not read, and the verdicts say so. */
   readonly readJobs?: ReadJobs;
   /** The streaming queries, which the server does not list. */
   readonly queries?: QueryRows;
-  /** True: the server's past is read only after `requestPast`. */
+  /** Whether the connection is to production, where the server's past is read only after `requestPast`. */
   isProduction?(): boolean;
-  /** The store of the connection's present servers. Absent: nothing survives a reload. */
+  /** Returns the store of the connection's present servers. Without one, nothing survives a reload. */
   memory?(): LagMemory | undefined;
-  /** overrides the thresholds in tests, which cannot wait for minutes */
+  /** Other thresholds for tests, which cannot wait for minutes. */
   readonly limits?: Partial<Limits>;
 }
 
-/** Timeout in milliseconds for reading details. Lag and verdicts must not wait long for the times of records. */
+/** The timeout in milliseconds for reading details. Lag and verdicts must not wait long for the times of records. */
 const CLOSER_LOOK = 5_000;
 
-/** Milliseconds after an edit within which the next read has seen its commit. */
+/** The time in milliseconds after an edit within which the next read has seen its commit. */
 const EDIT_SEEN_WITHIN = 10_000;
 
 const MAX_INCLUDED = 1_000;
-/** The silent, stalled or stopped groups whose next records are decoded, and the slow ones whose members are read. */
+/**
+ * The maximum number of silent, stalled or stopped groups whose next records are decoded, and of slow ones whose
+ * members are read.
+ */
 const MAX_STANDING = 20;
 
 /** Watches the groups of one connection. Keep it for as long as the connection lives: it holds the history. */
 export class LagMonitor extends Monitor<LagSnapshot> {
-  /** groups that a program has asked for: they count as visible for one read */
+  /** The groups that programs have asked for. They count as visible for one read. */
   private readonly requested = new Set<readonly string[]>();
   private readonly topics = new BoundedMap<string, true>(MAX_INCLUDED);
   private tracker: LagTracker;
   private past: PastReader;
   private memory?: Promise<LagMemory | undefined>;
-  /** True: the user has asked for the next read. */
+  /** Whether the user has asked for the next read. */
   private isRefresh = false;
-  /** groups whose members the next read must include, because their verdict or its cause depends on them */
+  /** The groups whose members the next read must include, because their verdict or its cause depends on them. */
   private silent: ReadonlySet<string> = new Set();
 
   constructor(private readonly source: LagMonitorParts) {
@@ -93,7 +96,10 @@ export class LagMonitor extends Monitor<LagSnapshot> {
     }
   }
 
-  /** Runs one read that begins after this call. @param groups their details are read as well */
+  /**
+   * Runs one read that begins after this call.
+   * @param groups The groups whose details are read as well.
+   */
   override async once(signal: AbortSignal, groups: readonly string[] = []): Promise<LagSnapshot> {
     this.requested.add(groups);
     try {
@@ -211,7 +217,10 @@ export class LagMonitor extends Monitor<LagSnapshot> {
     });
   }
 
-  /** A failure leaves no gap, since the present is complete without the past. */
+  /**
+   * Checks past stalls against the times of their records. A failure leaves no gap, since the present is complete
+   * without the past.
+   */
   private async checkPastStalls(tracker: LagTracker, signal: AbortSignal): Promise<undefined> {
     const stalls = tracker.listPastStalls();
     const { positions } = stalls;
@@ -222,7 +231,7 @@ export class LagMonitor extends Monitor<LagSnapshot> {
     stalls.settle();
   }
 
-  /** A failure leaves a verdict without its cause, which is no gap. */
+  /** Reads the evidence for causes. A failure leaves a verdict without its cause, which is no gap. */
   private async readEvidence(
     { evidence }: LagTracker,
     { groups, takenAt }: LagSnapshot,
@@ -236,7 +245,7 @@ export class LagMonitor extends Monitor<LagSnapshot> {
     });
   }
 
-  /** A failure leaves no gap, since no verdict depends on it. */
+  /** Marks the groups whose next record cannot be decoded. A failure leaves no gap, since no verdict depends on it. */
   private async markMalformed(
     { malformed }: LagTracker,
     { groups, takenAt }: LagSnapshot,
@@ -280,7 +289,9 @@ export class LagMonitor extends Monitor<LagSnapshot> {
   }
 }
 
-/** One snapshot reads the evidence of only a few groups, and a program gets no second one. */
+/**
+ * Puts visible groups first. One snapshot reads the evidence of only a few groups, and a program gets no second one.
+ */
 const visibleFirst =
   (visible: ReadonlySet<string>) =>
   (one: GroupLag, other: GroupLag): number =>
@@ -295,7 +306,7 @@ const listBehind = ({ groups }: LagSnapshot): readonly string[] =>
     .slice(0, MAX_STANDING)
     .map(({ sample }) => sample.id);
 
-/** Throws the error if the read was cancelled. */
+/** Reports an error as a missing part of the snapshot. Throws it instead if the read was canceled. */
 function toMissing(what: Text, error: unknown, signal: AbortSignal): Missing {
   if (signal.aborted) throw error;
   return { what, why: isFailure(error) ? error.what : verbatim(errorMessage(error)) };

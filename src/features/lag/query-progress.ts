@@ -9,7 +9,7 @@ export interface BatchTimes {
   readonly committedAt?: number;
 }
 
-/** A shorter pause between two batches is no rest: the rules allow it to any consumer. */
+/** The shortest pause between two batches that counts as a rest. The rules allow a shorter one to any consumer. */
 export const MIN_REST_MS = LIMITS.evidence;
 /** The share of its time that a scheduled query rests. One that runs all day and was restarted twice rests less. */
 const MIN_REST_SHARE = 0.75;
@@ -19,7 +19,7 @@ const USUAL = 0.9;
 const findQuantile = (values: readonly number[], share: number): number | undefined =>
   [...values].sort((one, other) => one - other)[Math.floor(share * (values.length - 1))];
 
-/** @param batches oldest first */
+/** Measures how often and for how long a query runs. Pass its batches oldest first. */
 export function measureProgress(batches: readonly BatchTimes[]): Omit<QueryProgress, "location"> {
   const [first, last] = [batches[0], batches.at(-1)];
   if (!first || !last) return {};

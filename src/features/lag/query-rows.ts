@@ -6,7 +6,7 @@ import { text, verbatim } from "../../core/text";
 type ReadPast = (request: PastRequest, signal: AbortSignal) => Promise<LagPast>;
 
 export interface QueryRows {
-  /** A checkpoint that cannot be read gives a row with a problem. */
+  /** Samples all queries. A checkpoint that cannot be read gives a row with a problem. */
   sample(signal: AbortSignal): Promise<readonly GroupSample[]>;
   readonly readPast: ReadPast;
 }

@@ -36,48 +36,62 @@ export const verdictRank = (state: VerdictState): number => RANKS.get(state) ?? 
  */
 export interface Verdict {
   readonly state: VerdictState;
-  /** the partition that it is about; absent if it is about the whole group */
+  /** The topic of the partition that the verdict is about. It is absent if the verdict is about the whole group. */
   readonly topic?: string;
   readonly partition?: number;
-  /** the rule in one sentence: "Nothing was committed for 5 min although a member owns the partition and records wait." */
+  /**
+   * The rule in one sentence: "Nothing was committed for 5 min although a member owns the partition and records wait."
+   */
   readonly rule: Text;
-  /** what the rule was given, by name: offsets as decimal strings, times as ISO 8601, durations in milliseconds */
+  /** The rule's inputs by name. Offsets are decimal strings, times are ISO 8601, and durations are milliseconds. */
   readonly inputs: Readonly<Record<string, string | number | boolean | null>>;
-  /** one plain sentence, after the name of the partition if there is one: "orders/3: Stalled at offset 108 for 6 min; …" */
+  /**
+   * The finding in one sentence, after the name of its partition if it has one: "orders/3: Stalled at offset 108 for 6
+   * min; …"
+   */
   readonly text: Text;
-  /** the sentence without the name of the partition */
+  /** The sentence of `text` without the name of the partition. */
   readonly summary: Text;
-  /** milliseconds until the lag is 0 at the present pace (CATCHING_UP) */
+  /** The time in milliseconds until the lag is 0 at the present pace, for CATCHING_UP. */
   readonly eta?: number;
-  /** milliseconds without a commit while records wait (SILENT) */
+  /** The time in milliseconds that records have waited without a commit, for SILENT. */
   readonly silentFor?: number;
-  /** milliseconds without progress while work waits (STALLED) */
+  /** The time in milliseconds that work has waited without progress, for STALLED. */
   readonly stalledFor?: number;
   /** When the commit of a stalled, silent or stopped partition last moved, if that is known. */
   readonly lastProgressAt?: number;
-  /** How often the consumers have rejoined without progress. Present only for a crash loop, which is STALLED. */
+  /** How often the consumers have rejoined without progress. Only a crash loop has this, and its state is STALLED. */
   readonly rejoins?: number;
-  /** true: the wait began before it was first seen, so `silentFor` and `stalledFor` are lower bounds */
+  /** Whether the wait may have begun well before it was seen, so that `silentFor` and `stalledFor` are lower bounds. */
   readonly isLowerBound?: boolean;
-  /** milliseconds until unread records are deleted by retention, where the group does not keep ahead of it */
+  /** The time in milliseconds until retention deletes unread records, if the group does not keep ahead of it. */
   readonly lossIn?: number;
-  /** set if that loss is near */
+  /** A warning that the loss which `lossIn` predicts is near. */
   readonly warning?: Text;
-  /** What the system cannot show, and so may be wrong in spite of OK or CATCHING_UP, or harmless in spite of STALLED. */
+  /**
+   * A note on what the system cannot show. There may be trouble in spite of OK or CATCHING_UP, or none in spite of
+   * STALLED.
+   */
   readonly caveat?: Text;
 }
 
-/** Of the rules that yield UNKNOWN, only those that wait for a trend report the span of their samples. */
+/**
+ * Whether a verdict is UNKNOWN only because it waits for a trend. No other UNKNOWN verdict reports the span of its
+ * samples.
+ */
 export const isMeasuring = (verdict: Verdict): boolean => verdict.state === "UNKNOWN" && "spanMs" in verdict.inputs;
 
 /** The state of the lag panel at one moment: samples and the verdicts on them. */
 export interface LagSnapshot {
-  /** milliseconds since 1970 */
+  /** When the sample was taken, in milliseconds since 1970. */
   readonly takenAt: number;
-  /** by `groupRank`, then by the lag outside of topics that a group has left */
+  /** The groups, sorted by `groupRank`, and then by their lag outside of the topics that they have left. */
   readonly groups: readonly GroupLag[];
   readonly missing: readonly Missing[];
-  /** what could not be read about job queues and connectors; apart from `missing`, which decides the released `complete` */
+  /**
+   * What could not be read about job queues and connectors. It is kept apart from `missing`, which decides `complete`
+   * in the API.
+   */
   readonly unchecked?: readonly Missing[];
   readonly past?: PastStatus;
 }
@@ -86,34 +100,45 @@ export const listMissing = ({ missing, unchecked = [] }: LagSnapshot): readonly 
 
 export interface GroupLag extends Leveled {
   readonly sample: GroupSample;
-  /** that of its worst partition outside of the topics that it has left, or of the group as a whole */
+  /** The verdict on the group as a whole, or that of its worst partition outside of the topics that it has left. */
   readonly verdict: Verdict;
-  /** `total`: the sum over the partitions whose lag is known, absent where there are none; `complete`: it is known for all */
+  /**
+   * The group's lag. `total` is the sum over the partitions whose lag is known, and is absent if there are none.
+   * `complete` says whether no lag is missing from it.
+   */
   readonly lag: { readonly total?: bigint; readonly complete: boolean };
-  /** true: it has no members now, but was seen to start within the last minute, as in a crash loop */
+  /** Whether the group has no members now, but was seen to start within the last minute, as in a crash loop. */
   readonly isRestarting?: boolean;
-  /** True: its verdict is a problem that the samples alone do not show, and no stall. It fails no check. */
+  /**
+   * Whether the verdict is a problem, other than a stall, that the samples alone do not show. Such a verdict fails no
+   * check.
+   */
   readonly isFromPast?: boolean;
-  /** Builds its story from a time on, which is at most `MAX_PAST_MS` ago. */
+  /** Builds the group's story from a time on, which is at most `MAX_PAST_MS` ago. */
   story?(since: number): GroupStory;
-  /** the part of the total in topics that the group has left; absent if there is none */
+  /** The part of the total lag in topics that the group has left. It is absent if there is none. */
   readonly leftLag?: bigint;
-  /** of the partition that is furthest behind in time; like the rates, without the topics that the group has left */
+  /**
+   * The time lag of the partition that is furthest behind. Like `rates`, it omits the topics that the group has left.
+   */
   readonly timeLag?: TimeLag;
   readonly rates: Rates;
-  /** the total lag at each of the last samples, oldest first; null where it was not known. Rounded: for drawing only. */
+  /**
+   * The total lag at each of the last samples, oldest first, with null where it was unknown. The numbers are rounded,
+   * so use them only for drawing.
+   */
   readonly trend: readonly TrendPoint[];
-  /** The recent ends and lags of its partitions. Later samples are added to it. */
+  /** The recent ends and lags of the group's partitions. Later samples are added to the same object. */
   readonly series?: LagSeries;
-  /** in the order of the sample's partitions */
+  /** The judged partitions, in the order of the sample. */
   readonly partitions: readonly PartitionLag[];
-  /** Present if it is silent, stalled or stopped before a record that cannot be decoded. It changes no verdict. */
+  /** The next record of a silent, stalled or stopped group, if it cannot be decoded. It changes no verdict. */
   malformed?: MalformedRecord;
-  /** True: one of its next records was read, to find out whether it is malformed. */
+  /** Whether one of the group's next records was read to find out if it is malformed. */
   isRecordRead?: boolean;
-  /** Present only where there is evidence for one. It changes no verdict, and fails no check. */
+  /** The cause, if there is evidence for one. It changes no verdict, and fails no check. */
   cause?: LagCause;
-  /** Present if a cause was looked for in vain. */
+  /** What was checked, if no cause was found. */
   checked?: LagChecks;
 }
 
@@ -136,24 +161,24 @@ export const getDeadLetters = ({ sample, verdict }: GroupLag): DeadLetters | und
 
 export interface LagChecks {
   readonly text: Text;
-  /** True: the handler may only be slow, so skipping the next record is not suggested. */
+  /** Whether the handler may only be slow. Skipping the next record is then not suggested. */
   readonly mayBeSlow: boolean;
 }
 
 /** Why a group has its verdict, or what is wrong in spite of it. */
 export interface LagCause {
-  /** As in docs/rules/lag-causes.md. */
+  /** The ID under which docs/rules/lag-causes.md lists the cause. */
   readonly id: string;
   readonly text: Text;
   readonly fix: Text;
-  /** Present if `text` quotes a record: the same without the quote. */
+  /** The same as `text` without its quote from a record. It is absent if `text` quotes none. */
   readonly maskedText?: Text;
-  /** True: the next record is probably not at fault, so skipping it would only lose it. */
+  /** Whether the next record is probably not at fault, so that skipping it would only lose it. */
   readonly clearsRecord?: boolean;
 }
 
 export interface MalformedRecord {
-  /** `orders/2@1042` */
+  /** The record's position, such as `orders/2@1042`. */
   readonly name: string;
   readonly topic: string;
   readonly fault: Text;
@@ -165,25 +190,25 @@ export interface PartitionLag {
   readonly timeLag?: TimeLag;
   readonly rates: Rates;
   readonly trend: readonly TrendPoint[];
-  /** True: it gets many more records than the other partitions of its topic. */
+  /** Whether the partition gets many more records than the others of its topic. */
   readonly hot: boolean;
 }
 
 export interface TimeLag {
-  /** milliseconds from the time of the next record to read until now */
+  /** The age of the next record to read, in milliseconds. */
   readonly ms: number;
   /**
-   * "record": from the record's own timestamp · "interpolated": from the time at which its offset was the end in
-   * earlier samples
+   * How the age is known. "record" uses the record's own timestamp. "interpolated" estimates from earlier samples when
+   * its offset was the end of the log.
    */
   readonly method: "record" | "interpolated";
 }
 
-/** records per second over the samples kept; absent where there are not enough */
+/** The records per second that are written and consumed. A rate is absent while it is unknown. */
 export interface Rates {
   readonly in?: number;
   readonly out?: number;
 }
 
-/** Undefined unless it is the group of a Redis stream. */
+/** The figures of a Redis stream's group, or undefined for any other row. */
 export const streamFigures = ({ partitions }: GroupSample): StreamFigures | undefined => partitions[0]?.queue?.stream;

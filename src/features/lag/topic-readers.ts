@@ -12,7 +12,7 @@ import {
 
 /** The groups that read one topic, worst first. Their lags and verdicts cover only that topic. */
 export interface TopicReaders extends Pick<LagSnapshot, "takenAt" | "groups" | "missing"> {
-  /** False: there may be more groups. */
+  /** Whether the list is complete, so that no other group can read the topic. */
   readonly areAll: boolean;
 }
 
@@ -27,7 +27,10 @@ export function selectReaders(snapshot: LagSnapshot, topic: string): TopicReader
   };
 }
 
-/** A group whose offsets could not be read may read any topic. One reason stands for all, since there may be thousands. */
+/**
+ * Reports the groups whose offsets could not be read, which may read any topic. One reason stands for all, since there
+ * may be thousands.
+ */
 function explainUnread({ groups }: LagSnapshot): readonly Missing[] {
   const problems = groups.flatMap(({ sample }) => (sample.partitions.length ? [] : (sample.problem ?? [])));
   const what = plural(problems.length, "The topics of 1 group", "The topics of {0} groups");

@@ -5,26 +5,29 @@ import { type Text, text } from "../../core/text";
 import type { Confidence, Holder, HolderPart, Waiters } from "./snapshot";
 
 /**
- * How one lock library keeps its locks: in which entries, how they are recognised, and what they mean. Pure; never
- * throws, whatever the bytes. Names are binary text (see bytes.ts).
+ * How one lock library keeps its locks: in which entries, how they are recognized, and what they mean. Its methods are
+ * pure, and never throw, whatever the bytes. Names are binary text (see `binary`).
  */
 export interface Convention {
   readonly id: string;
   readonly title: Text;
-  /** true if the same lock may be on several masters, and a quorum of them decides */
+  /** Whether the same lock may be on several masters, of which a quorum decides. */
   readonly quorum?: boolean;
-  /** true if its locks are held long by design, as in a leader election */
+  /** Whether the library's locks are held long by design, as in a leader election. */
   readonly isHeldLong?: boolean;
   /**
-   * Present if the library releases its locks itself, so that a program cannot forget to. `hasUsualName` recognizes
-   * them where values are not read.
+   * Marks a library that releases its locks itself, so that a program cannot forget to. `hasUsualName` recognizes these
+   * locks where values are not read.
    */
   readonly releasedByLibrary?: { hasUsualName(name: string): boolean };
-  /** true if the library makes a new random token for each hold */
+  /** Whether the library makes a new random token for each hold. */
   readonly hasTokenPerHold?: boolean;
-  /** true if a program stores a value of its own choice, which may have to be decoded */
+  /** Whether a program stores a value of its own choice, which may have to be decoded. */
   readonly isPlain?: boolean;
-  /** The command that acquires its locks, if a recording cannot follow them. conventions/commands/ has the others. */
+  /**
+   * The command that acquires the library's locks, if a recording cannot follow them. `recording/steps/` has the
+   * commands that it can follow.
+   */
   readonly unrecordedCommand?: string;
   /**
    * The name of the lock that an entry belongs to, if the entry's name alone tells it; otherwise undefined.
@@ -34,11 +37,11 @@ export interface Convention {
   /** The entries to read for a lock of this convention, the decisive one first. */
   reads(name: string): Reads;
   /**
-   * Recognises a lock of this library by its entries, in the order of `reads`; those not read yet are "none". Undefined
-   * if the library does not write such entries.
+   * Recognizes a lock of this library by its entries, which are in the order of `reads`. Those that were not read yet
+   * are "none". Returns undefined if the library does not write such entries.
    */
   recognise(name: string, entries: readonly Entry[]): Recognised | undefined;
-  /** For a job queue: the locks of its active jobs. */
+  /** Lists the locks that the active jobs of a job queue should hold. */
   expects?(name: string, entries: readonly Entry[]): readonly JobLock[];
   /** Interprets the entries, which are in the order of `reads`. */
   read(name: string, entries: readonly Entry[], around: ReadContext): InterpretedLock;
@@ -46,7 +49,10 @@ export interface Convention {
 
 export interface JobLock {
   readonly name: string;
-  /** true: the library takes it in the same step that makes the job active, so its absence means a stalled job. */
+  /**
+   * Whether the library takes the lock in the same step that makes the job active, so that its absence means a stalled
+   * job.
+   */
   readonly isRequired: boolean;
 }
 
@@ -56,75 +62,78 @@ export interface Reads {
 }
 
 export interface Recognised {
-  /** never "pattern", which only the profile can establish */
+  /** How certain the convention is. Only the profile or a program can establish "pattern". */
   readonly confidence: Exclude<Confidence, "pattern">;
-  /** "The value is 32 hexadecimal digits, as node-redlock writes it." */
+  /** The reason as a sentence: "The value is 32 hexadecimal digits, as node-redlock writes it." */
   readonly how: Text;
 }
 
 export interface ReadContext {
-  /** in the order of the channels of `reads`; empty where they were not counted */
+  /** The number of subscribers of each channel in `reads`. The list is empty if they were not counted. */
   readonly subscribers: readonly (number | null)[];
-  /** milliseconds since 1970 by the master's clock, or else by the local one */
+  /** The time of the read in milliseconds since 1970, by the master's clock or else by the local one. */
   readonly now: number;
-  /** for plain locks: the decoded form of their values, by the value in binary text */
+  /** The decoded values of plain locks, by the stored value in binary text. */
   readonly decoded?: ReadonlyMap<string, string | undefined>;
 }
 
 /** The state of one lock on one master, interpreted from its entries. */
 export type InterpretedLock =
-  /** `why`: absent if no entry exists */
+  /** Nobody holds the lock. `why` explains that if an entry exists nevertheless. */
   | { readonly state: "free"; readonly why?: Text }
-  /** the name holds something that is not a lock of this convention */
+  /** The name holds something that is not a lock of this convention. */
   | { readonly state: "notLockShaped"; readonly why: Text }
   | HeldLock;
 
 export interface HeldLock {
   readonly state: "held";
-  /** a more exact title, if the side entries allow one: a fair or fenced lock */
+  /** A more exact title than the convention's, if the side entries show a fair or fenced lock, for example. */
   readonly title?: Text;
-  /** empty only if nothing but a writer is waiting */
+  /** The holders. The list is empty only if there is nothing but a waiting writer. */
   readonly holders: readonly Holder[];
-  /** what two masters must agree on, and what a release compares: the holders in binary text */
+  /** The holders in binary text. Two masters must agree on this, and a release compares it. */
   readonly token: string;
-  /** milliseconds; null: never expires */
+  /** The time to live in milliseconds, or null if the lock never expires. */
   readonly ttl: number | null;
-  /** like that of the convention, for a single lock */
+  /** Whether this lock is held long by design, even if others of its convention are not. */
   readonly isHeldLong?: boolean;
-  /** true if the next hold may write the same value, so that it cannot be told from a renewal */
+  /** Whether the next hold may write the same value, so that it cannot be told from a renewal. */
   readonly isReusable?: boolean;
-  /** true where the library sets no time to live and cleans up by itself: then it is not leaked */
+  /** Whether the library sets no time to live and cleans up by itself. Such a lock does not count as leaked. */
   readonly endless?: boolean;
-  /** true where it ends with the session of its holder (ZooKeeper): nothing of it has a time to live */
+  /** Whether the lock has no time to live because it ends with its holder's session, as in ZooKeeper. */
   readonly endsWithSession?: boolean;
-  /** true where the library shortens the time to live when the work is done */
+  /** Whether the library shortens the time to live when the work is done. */
   readonly cools?: boolean;
   /**
-   * the part of the value that stays if the library rewrites it when the work is done; absent: the whole value stays
+   * The part of the value that stays if the library rewrites it when the work is done. By default, the whole value
+   * stays.
    */
   readonly origin?: string;
   readonly acquiredCount?: number;
   readonly fencing?: string;
   readonly waiters: Waiters;
-  /** further facts that a person can check */
+  /** Further facts about the lock that a person can check. */
   readonly facts: readonly Text[];
-  /** the quorum over entries of one server (rueidislock): those that have the token, and how many there are */
+  /**
+   * The quorum among the entries of one server, as rueidislock uses it. `have` counts those with the token, and `of`
+   * counts all.
+   */
   readonly entries?: { readonly have: number; readonly of: number; readonly others: number };
-  /** how to release and extend it safely; absent where that is not possible from outside */
+  /** How to release and extend the lock safely. It is absent if that is not possible from outside. */
   readonly act?: {
     readonly guard: Guard;
     readonly remove?: readonly string[];
     readonly wake?: readonly WakeSignal[];
-    /** entries whose time to live goes with the lock's */
+    /** The entries that are extended together with the lock. */
     readonly also?: readonly string[];
   };
 }
 
 /**
- * Names and values are bytes. Here they are compared and parsed as "binary text", with one character for each byte:
- * nothing is lost, ASCII patterns work, and it can be the key of a map.
+ * Converts a name or value to binary text, which has one character for each byte. Nothing is lost, ASCII patterns work
+ * on it, and it can be the key of a map.
  */
-
 export const binary = (bytes: Uint8Array): string =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString("latin1");
 
@@ -144,13 +153,13 @@ export function wholeString(entry: Entry | undefined): string | undefined {
   return entry?.type === "string" && entry.value.length === entry.length ? binary(entry.value) : undefined;
 }
 
-/** A decimal of 64 bits, as counters hold it. */
+/** The value of a counter in decimal digits, or undefined if the entry holds no such number. */
 export function decimal(entry: Entry | undefined): string | undefined {
   const value = wholeString(entry);
   return value !== undefined && /^-?\d{1,19}$/.test(value) ? value : undefined;
 }
 
-/** The bytes as one line; what is not UTF-8 is shown in hexadecimal digits. */
+/** Formats binary text as one short line. It uses hexadecimal digits unless the bytes are printable UTF-8. */
 export function shownToken(value: string): string {
   if (/^[ -~]{0,200}$/.test(value)) return value;
   const bytes = Buffer.from(value, "latin1");
@@ -165,12 +174,12 @@ export const shownText = (content: string): string => shorten(shown(content));
 const shorten = (line: string): string =>
   line.length > 200 ? `${Array.from(line.slice(0, 201)).slice(0, 199).join("")}…` : line;
 
-/** Recognised with certainty. The arguments are those of `text`. */
+/** Says that a lock is recognized with certainty. The arguments are those of `text`. */
 export const shape = (how: string, ...args: readonly string[]): Recognised => {
   return { confidence: "shape", how: text(how, ...args) };
 };
 
-/** Recognised, but other things look the same. */
+/** Says that a lock is recognized, but that other things look the same. */
 export const guess = (how: string, ...args: readonly string[]): Recognised => {
   return { confidence: "guess", how: text(how, ...args) };
 };
@@ -232,7 +241,10 @@ function heldString(name: string, entry: Entry | undefined, parts: readonly Hold
   };
 }
 
-/** Builds its guard on access: that is rare, and there may be ten thousand locks on five masters. */
+/**
+ * The `act` of a string lock. It builds its guard on access, which is rare, since there may be ten thousand locks on
+ * five masters.
+ */
 class StringAct {
   constructor(
     private readonly name: string,

@@ -1,14 +1,14 @@
 /** One hold of a lock that expires. The same holder with the same expiry has neither released nor renewed it. */
 export interface ExpiringHold {
-  /** its database and name, which are the same through every connection to its server */
+  /** The lock's database and name, as `trackedKey` joins them. */
   readonly key: string;
   readonly token: string;
-  /** when it expires, in milliseconds since 1970 */
+  /** When the hold expires, in milliseconds since 1970. */
   readonly end: number;
 }
 
 export interface RememberedHold extends ExpiringHold {
-  /** since when it is known to be unchanged, in milliseconds since 1970 */
+  /** Since when the hold is known to be unchanged, in milliseconds since 1970. */
   readonly since: number;
 }
 

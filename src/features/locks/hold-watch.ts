@@ -16,14 +16,16 @@ import { asRequest, type Tracked, Tracker } from "./tracker";
 
 /** How long a lock is watched at least, so that a holder that is about to release it can do so. */
 const MIN_WATCH_MS = 2_000;
-/** Redisson's watchdog renews a time to live of 30 s every 10 s. */
+/** How long a lock is watched at most. Redisson's watchdog renews a time to live of 30 s every 10 s. */
 const MAX_WATCH_MS = 11_000;
-/** A lock that lives longer would be renewed too seldom for any short watch, so it gets the shortest. */
+/** A lock with a longer time to live would be renewed too seldom for any short watch, so it gets the shortest. */
 const MAX_RENEWED_TTL_MS = 35_000;
-/** Milliseconds by which two readings of one expiry may differ, apart from the time that the requests take. */
+/** How much two readings of one expiry may differ, apart from the time that the requests take. */
 const JITTER_MS = 100;
 
-/** Watchdogs renew a lock when a third or a half of its time to live has passed. */
+/**
+ * Chooses how long to wait for a renewal. Watchdogs renew a lock when a third or a half of its time to live has passed.
+ */
 const chooseWatchTime = (ttl: number | null): number =>
   ttl === null || ttl > MAX_RENEWED_TTL_MS
     ? MIN_WATCH_MS
@@ -44,9 +46,9 @@ interface Write {
 interface Watched<T> {
   readonly change: T;
   readonly lock: Tracked;
-  /** of a lock that is a queue of nodes: the new node, which must be the first */
+  /** The new node, if the lock is a queue of nodes. It holds the lock only if it is the first. */
   readonly node?: string;
-  /** the first reading in which it was held; `latestEnd` is an upper bound of its expiry */
+  /** The first reading in which the lock was held. `latestEnd` is an upper bound of its expiry. */
   first?: { readonly at: number; readonly token: string; readonly ttl: number | null; readonly latestEnd: number };
 }
 
@@ -58,7 +60,7 @@ export class HoldWatch<T extends Write> {
   private readonly candidates: { readonly change: T; readonly id: string; readonly node?: string }[] = [];
   private watched: Watched<T>[] = [];
   private watchedFor = 0;
-  /** why some locks could not be read */
+  /** Why some locks could not be read. */
   readonly problems: Text[] = [];
 
   /** @param isRewritten Whether an item has got another content, and so may have a new holder. */
@@ -72,7 +74,10 @@ export class HoldWatch<T extends Write> {
     this.hasQueues = entryTypes?.includes("children") ?? false;
   }
 
-  /** The lock that a change may have taken. @param locate names the changed item as a lock */
+  /**
+   * Finds the lock that a change may have taken.
+   * @param locate Returns the changed item's name as that of a lock.
+   */
   findLock(change: T, locate: () => LockName | undefined): LockName | undefined {
     const { name, before, after } = change;
     if (!after || (before && (this.hasQueues || !this.isRewritten(before, after)))) return undefined;
@@ -93,7 +98,7 @@ export class HoldWatch<T extends Write> {
     return lock.name.length && (isLock || isListed) && !suggestsElection(binary(lock.name)) ? lock : undefined;
   }
 
-  /** Call it for all candidates, and then `start`. */
+  /** Adds a lock that `findLock` has returned. Call `start` after the last one. */
   add(change: T, lock: LockName): void {
     this.tracker.add(lock);
     const node = this.hasQueues ? change.name.path.slice(change.name.path.lastIndexOf("/") + 1) : undefined;
@@ -157,7 +162,7 @@ export class HoldWatch<T extends Write> {
     return sample.sentAt + ttl <= first.latestEnd + tolerance;
   }
 
-  /** Undefined if the entries are no lock that its holder has to release soon. */
+  /** Interprets the entries. Returns undefined if they are no lock that its holder has to release soon. */
   private readLock(one: Watched<T>, entries: readonly Entry[], { receivedAt }: MasterSample): HeldLock | undefined {
     const { lock, node } = one;
     const byKey = new Map(this.findReads(one).entries.map(({ key }, at) => [key, entries[at] ?? NONE]));

@@ -3,22 +3,27 @@ import { count, duration, type Text, text, verbatim } from "../../core/text";
 import { formatLockId } from "./identity";
 import type { Holder, LockStatus } from "./snapshot";
 
-/** The name as the tree shows it, with the server if the lock exists on that one alone. */
+/** A lock's name as the tree shows it, with the server if the lock exists on that one alone. */
 export function shortLockName({ id, name, database }: Pick<LockStatus, "id" | "name" | "database">): string {
   const own = id.slice(formatLockId({ name, database }).length + 1);
   const label = name.length ? shown(name) : '""';
   return own ? `${label} @ ${masterName(own, { database })}` : label;
 }
 
-/** The name, after its database unless that is the connection's own. */
+/** A lock's name, after its database unless that is the connection's own. */
 export const lockName = (lock: Pick<LockStatus, "id" | "name" | "database">): string =>
   lock.database === undefined ? shortLockName(lock) : `db${lock.database} › ${shortLockName(lock)}`;
 
-/** A master's id ends with the database of its URL. For a lock of another database, this names that one instead. */
+/**
+ * Names the master of a lock. A master's ID ends with the database of its URL, which is replaced if the lock is in
+ * another one.
+ */
 export const masterName = (master: string, { database }: { readonly database?: string }): string =>
   database === undefined ? master : `${master.replace(/\/\d+$/, "")}/${database}`;
 
-/** The holders. If nobody has a quorum, those that have acquired some of the masters. */
+/**
+ * Lists the holders of a lock. If nobody has a quorum, these are the clients that have acquired some of the masters.
+ */
 export function listHolders(lock: LockStatus): readonly Holder[] {
   if (lock.holders.length || !lock.quorum) return lock.holders;
   const { state } = lock.quorum;
@@ -27,7 +32,7 @@ export function listHolders(lock: LockStatus): readonly Holder[] {
   return [...seen.values()];
 }
 
-/** A holder as its library writes it: `9f86d081…:32 ×2`, `reader 1f3a…`. */
+/** Formats a holder with its count and mode, such as `9f86d081…:32 ×2` or `reads: 1f3a…`. */
 export function holderText({ id, decoded, mode, count: times }: Holder): Text {
   const name = verbatim(decoded ?? shown(id));
   const label = times !== undefined && times > 1 ? text("{0} ×{1}", name, count(times)) : name;

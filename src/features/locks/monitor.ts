@@ -22,7 +22,7 @@ export interface LockMonitorParts extends Omit<MonitorParts<LockSnapshot>, "read
   readonly limits?: Partial<Limits>;
   readonly memory?: HoldMemory;
   readonly sightings?: SightingMemory;
-  /** how much of the keyspace is searched for locks */
+  /** How much of the keyspace is searched for locks. */
   readonly budget?: Partial<Budget>;
 }
 
@@ -38,11 +38,11 @@ const createJudge = ({ limits, memory, sightings }: LockMonitorParts): LockJudge
 export class LockMonitor extends Monitor<LockSnapshot> {
   private judge: LockJudge;
   private search: LockSearch;
-  /** requested names, which are read even if the profile does not name them */
+  /** The requested names, which are read even if the profile does not name them. */
   private readonly followed = new Map<string, Followed>();
-  /** those that the tracker does not know yet */
+  /** The requested names that the tracker does not know yet. */
   private added = new Map<string, Followed>();
-  /** the same for the names that a scan below a prefix has found */
+  /** The names that a scan below a prefix has found, until they are passed to the tracker. */
   private readonly found: LockName[] = [];
   private tracker?: Tracker;
 
@@ -97,10 +97,10 @@ export class LockMonitor extends Monitor<LockSnapshot> {
   }
 
   /**
-   * One read that begins after this call.
-   * @param patterns globs: the names that match are searched first, as far as the budget goes, and only they are in the
-   * snapshot
-   * @param prefix without patterns, only the names that begin with it are searched
+   * Runs one read that begins after this call.
+   * @param patterns Globs that select the locks of the snapshot. Matching names are searched first, as far as the
+   * budget goes.
+   * @param prefix The beginning of the names to search. It applies only without patterns.
    */
   override async once(
     signal: AbortSignal,

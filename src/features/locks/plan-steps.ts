@@ -55,7 +55,7 @@ const contentText = (guard: Guard): Text =>
 
 const listNames = (names: readonly Uint8Array[]): Text => verbatim(names.map(clipped).join(", "));
 
-/** Largest number of characters of a name or value in a dialog. */
+/** The maximum number of characters of a name or value in a dialog. */
 const MAX_CHARACTERS = 80;
 
 const bytesText = (bytes: Uint8Array): Text => verbatim(clipped(bytes));

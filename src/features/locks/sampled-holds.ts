@@ -6,18 +6,18 @@ import { isUniqueToken } from "./conventions/plain-lock";
 import type { HoldEvent, HoldTimeline, Span } from "./recording/snapshot";
 import type { Holder, LockStatus } from "./snapshot";
 
-/** The locks whose holds are kept. That is several screens of rows, while a snapshot may have 20,000. */
+/** The number of locks whose holds are kept. That is several screens of rows, while a snapshot may have 20,000. */
 export const MAX_SAMPLED_LOCKS = 300;
-/** The holds and waits that are kept of one lock. Each may need a lane. */
+/** The number of holds and waits that are kept of one lock. Each may need a lane. */
 export const MAX_SPANS = 8;
 const MAX_RENEWALS = 40;
-/** Milliseconds by which a sample may be late. Then the timeline starts again, since the pause would look like a free lock. */
+/** How late a sample may be. After a longer pause, which would look like a free lock, the timeline starts again. */
 const MAX_DELAY_MS = 60_000;
 
 interface ClientSpan extends Span {
   /** The ID of the holder or waiter. */
   readonly id: string;
-  /** Absent for the random tokens, which share a lane. */
+  /** The name of the span's lane. It is absent for random tokens, which share one lane. */
   readonly client?: string;
 }
 
@@ -40,7 +40,7 @@ export class SampledHolds {
     this.locks.set(lock.id, addSample(continues ? known : undefined, lock, at));
   }
 
-  /** Undefined while there is nothing to see but one hold that goes on. */
+  /** Builds the timeline of a lock. Returns undefined while there is nothing to see but one hold that goes on. */
   timeline(id: string): HoldTimeline | undefined {
     const { at = 0, spans = [], renewals = [], isPart = false } = this.locks.get(id) ?? {};
     if (spans.length < 2 && !renewals.length && spans.every(({ until }) => until === at)) return undefined;
@@ -86,7 +86,10 @@ const isAnonymous = ({ id, decoded = id, client, parts }: Holder): boolean =>
   isUniqueToken(decoded) &&
   toWildcard(decoded) === "*";
 
-/** The holders and waiters of one sample. @param after the time of the sample before, which a new span cannot precede */
+/**
+ * Lists the holders and waiters of one sample.
+ * @param after The time of the previous sample, which a new span cannot precede.
+ */
 function listPresent({ holders, heldSince, waiters }: LockStatus, at: number, after: number): readonly ClientSpan[] {
   const clampStart = (since = at): number => Math.min(at, Math.max(after, since));
   // Of several holders, it is not known which one the start belongs to.

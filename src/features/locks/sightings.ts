@@ -23,34 +23,34 @@ const FIRST_NODE = /0{10}$/;
 export interface Sighting {
   readonly id: string;
   readonly takenAt: number;
-  /** Empty if the hold has ended. */
+  /** The holders, each with the start of its hold. The list is empty if the hold has ended. */
   readonly holders: readonly (readonly [digest: string, since: number])[];
   readonly renewals: number;
   readonly renewedAt?: number;
 }
 
-/** The store of one connection. */
+/** The store for the sightings of one connection. */
 export interface SightingMemory {
   computeDigest(...parts: readonly string[]): string;
   load(): ReadonlyMap<string, Sighting>;
-  /** The store decides when to call `list`, and takes as many as fit. */
+  /** Offers new sightings. The store decides when to call `list`, and takes as many as fit. */
   save(list: () => Iterable<Sighting>): void;
 }
 
 interface Seen {
   readonly history: LockHistory;
-  /** Absent if the stored hold has ended. */
+  /** The lock as it is held now. It is absent if the stored hold has ended. */
   readonly held?: HeldLock;
 }
 
 /** The sightings of one monitor. */
 export class Sightings {
-  /** Those of earlier windows. Each is used once, for the first sample that shows the state of its lock. */
+  /** The sightings of earlier windows. Each is used once, for the first sample that shows the state of its lock. */
   private earlier: Map<string, Sighting> | undefined;
   /** The IDs of the locks whose holders may be in the store. */
   private readonly stored = new Set<string>();
   private readonly unsaved = new Map<string, Seen>();
-  /** After a complete scan, a lock that appears was free in between. */
+  /** Whether a scan has been complete. A lock that appears after that was free in between. */
   private hasSeenAll = false;
 
   constructor(private readonly memory: SightingMemory) {}
@@ -68,7 +68,10 @@ export class Sightings {
     return history;
   }
 
-  /** @param isComplete whether the sample had all locks of the connection */
+  /**
+   * Offers a sample's sightings to the store.
+   * @param isComplete Whether the sample had all locks of the connection.
+   */
   endSample(isComplete: boolean): void {
     this.hasSeenAll ||= isComplete;
     if (this.unsaved.size) this.memory.save(() => this.takeUnsaved());
@@ -131,6 +134,9 @@ export class Sightings {
 const findPart = ({ parts }: Holder, wanted: "path" | "session"): string =>
   String(parts.find(({ part }) => part === wanted)?.value ?? "");
 
-/** With a value that recurs, each renewal may be a new hold, so such a lock has an age only if it never expires. */
+/**
+ * Whether a hold is old enough, and is renewed or never expires. Renewals do not count if the value recurs, since each
+ * may be a new hold.
+ */
 const isWorthStoring = ({ isReusable, ttl }: HeldLock, history: LockHistory): boolean =>
   (ttl === null || (!isReusable && Boolean(history.hold?.renewals))) && measureHold(history, history.at) >= MIN_AGE_MS;

@@ -7,32 +7,34 @@ import type { LockFinding } from "./recording/snapshot";
 
 /** The states of a lock, worst first. A "whole" quorum is not among them: then the lock's own state applies. */
 export const LOCK_STATES = [
-  /** two or more holders on different masters, and none has a quorum: nobody holds it, and everybody is kept out */
+  /**
+   * Several clients have different masters, and none has a quorum. Nobody holds the lock, and everybody is kept out.
+   */
   "split",
-  /** the name holds something else: every acquire fails */
+  /** The name holds something else, so every attempt to acquire the lock fails. */
   "notLockShaped",
-  /** held without a time to live: nothing but its holder (or a person) will ever free it */
+  /** The lock is held without a time to live, so only its holder or a person will ever free it. */
   "leaked",
-  /** renewed for longer than the limit, as by a watchdog that outlived its unlock */
+  /** The lock has been renewed for longer than the limit, as by a watchdog that has outlived its unlock. */
   "stuck",
-  /** its job is active, and nobody holds it: the worker is gone */
+  /** The lock's job is active, but nobody holds the lock, so the worker is gone. */
   "stalled",
-  /** a quorum, but not on every master: one more loss, and it is gone */
+  /** The holder has a quorum, but not every master. */
   "fragile",
-  /** left on fewer masters than a quorum, by one holder: nobody holds it */
+  /** One client's value remains on fewer masters than a quorum, so nobody holds the lock. */
   "residue",
-  /** the state depends on masters that do not respond, or on entries that could not be read */
+  /** The state depends on masters that do not respond, or on entries that could not be read. */
   "unknown",
   "expiring",
-  /** another holder than in the sample before */
+  /** The lock has another holder than in the previous sample. */
   "handedOver",
-  /** its work is done; it is kept so that nobody starts too early (ShedLock's lockAtLeastFor) */
+  /** The work is done, and the lock is kept so that nobody starts too early (ShedLock's `lockAtLeastFor`). */
   "coolingDown",
-  /** its time to live rose since the sample before */
+  /** The time to live has risen since the previous sample. */
   "renewing",
   "held",
   "free",
-  /** a key that a person has asked for, and nothing shows that it is a lock */
+  /** A person has asked for this key, but nothing shows that it is a lock. */
   "plain",
 ] as const;
 
@@ -43,32 +45,34 @@ export const rankLock = ({ state, warning }: Pick<LockStatus, "state" | "warning
   warning ? LOCK_STATES.indexOf("stuck") - 0.5 : LOCK_STATES.indexOf(state);
 
 /**
- * How a convention was recognised. pattern: by the profile · shape: nothing else looks like it · guess: other values
- * may look the same
+ * How a lock was recognized. With "pattern", the profile or a program declares it. With "shape", nothing else looks
+ * like it. With "guess", other values may look the same.
  */
 export type Confidence = "pattern" | "shape" | "guess";
 
 /** The state of the lock panel at one moment. */
 export interface LockSnapshot {
-  /** milliseconds since 1970 */
+  /** When the sample was taken, in milliseconds since 1970. */
   readonly takenAt: number;
   readonly masters: readonly MasterStatus[];
-  /** the database of the locks that name none; absent: the system has no databases */
+  /** The database of the locks that name none. It is absent if the system has no databases. */
   readonly database?: string;
-  /** worst first; those with a warning by how long they have been held, the others by name */
+  /** The locks, worst first. Those with a warning are sorted by how long they have been held, and the others by ID. */
   readonly locks: readonly LockStatus[];
-  /** Deadlocks among locks that queue their waiters on the server. They change no state. Absent if there are none. */
+  /**
+   * The deadlocks among locks that queue their waiters on the server, if there are any. They change no lock's state.
+   */
   readonly findings?: readonly LockFinding[];
   /** What the connection's recording had found at this moment. Its locks may have no row. */
   readonly recorded?: readonly LockFinding[];
-  /** absent where nothing was scanned */
+  /** How far the scan for locks has got. It is absent if nothing was scanned. */
   readonly coverage?: ScanCoverage;
   readonly missing: readonly Missing[];
 }
 
 /** What the present round of the scan has seen so far. */
 export interface ScanCoverage extends DiscoveryCoverage {
-  /** when the last complete round began, in milliseconds since 1970; absent: there was none yet */
+  /** When the last complete round began, in milliseconds since 1970. It is absent until a round is complete. */
   readonly completeAt?: number;
 }
 
@@ -76,8 +80,8 @@ export interface MasterStatus {
   readonly id: string;
   readonly problem?: Problem;
   /**
-   * its clock's offset from the local one in milliseconds (positive: ahead), and the max error; absent if it reports no
-   * time
+   * How far the master's clock is ahead of the local one, and the maximum error of that, in milliseconds. It is absent
+   * if the master reports no time.
    */
   readonly clock?: { readonly offset: number; readonly error: number };
 }
@@ -96,79 +100,91 @@ export function clockDifference(
 }
 
 export interface LockStatus extends Leveled {
-  /** unique in the snapshot, the same from one to the next: the name's segment, with `@<master>` where it is that master's alone */
+  /**
+   * An ID that is unique in the snapshot, and stays the same in the next. It is the result of `formatLockId`, followed
+   * by `@<master>` if the lock is that master's alone.
+   */
   readonly id: string;
   readonly name: Uint8Array;
-  /** absent: the connection's own; the id begins with it then */
+  /** The lock's database. It is absent for the connection's own. */
   readonly database?: string;
-  /** its id in `CONVENTIONS`, or `own:<pattern>`; the title is a product's name or "SET NX lock" */
+  /**
+   * The lock's convention. Its ID is one of `CONVENTIONS` or `own:<pattern>`, and its title is a product's name or "SET
+   * NX lock".
+   */
   readonly convention: { readonly id: string; readonly title: Text };
-  /** true if the title is a guess: it may be no lock, or one of another library */
+  /** Whether the convention is a guess. The key may be no lock, or one of another library. */
   readonly isGuess: boolean;
   readonly confidence: Confidence;
-  /** true if it is listed only because it was requested, not because of the profile or a scan */
+  /** Whether the lock is listed because it was requested, although the profile does not name it. */
   readonly asked: boolean;
-  /** how it was recognised, as a sentence */
+  /** How the lock was recognized, as a sentence. */
   readonly recognised: Text;
   readonly state: LockState;
-  /** the rule that gave the state, with its inputs, in one sentence */
+  /** The rule that gave the state, with its inputs, in one sentence. */
   readonly rule: Text;
-  /** set if it has been held long without a renewal; its state does not change */
+  /** A warning that the lock has been held long without a renewal. It does not change the state. */
   readonly warning?: Text;
-  /** A finding about it that needs attention. Like `level`, it is set before the snapshot is shared. */
+  /** A finding about the lock that needs attention. Like `level`, it is set before the snapshot is shared. */
   finding?: LockFinding;
-  /** true if a long hold gets no warning: it is an election, or may be no lock at all */
+  /** Whether a long hold gets no warning, because the lock is an election or may be no lock at all. */
   readonly mayBeHeldLong?: boolean;
-  /** True if several of its latest holds seem to have lasted until it expired. That is no bug by itself. */
+  /** Whether several of the latest holds seem to have lasted until the lock expired. That is no bug by itself. */
   readonly oftenExpires?: boolean;
-  /** how it was recognised, how its hold time is known, and what its library implies */
+  /** How the lock was recognized, how its hold time is known, and what its library implies. */
   readonly reasons: readonly Text[];
-  /** what a person can check with the system's own tool: the rule first, then how it was recognised, then each fact */
+  /** What a person can check with the system's own tool: the rule, how the lock was recognized, and then each fact. */
   readonly evidence: readonly Text[];
-  /** none: free, or nobody has a quorum (then `masters` has who holds what) */
+  /** The holders. There are none if the lock is free or nobody has a quorum. `masters` then shows who has what. */
   readonly holders: readonly Holder[];
-  /** a lower bound in milliseconds for the holder that has held it longest; absent: nobody holds it */
+  /** A lower bound in milliseconds for the longest current hold. It is absent if nobody holds the lock. */
   readonly heldForMs?: number;
-  /** the same as a time of the local clock, for counting up */
+  /** The start of `heldForMs` by the local clock, from which a view counts up. */
   readonly heldSince?: number;
-  /** the shortest time to live on the holder's masters in milliseconds; null: never expires; absent: free or unknown */
+  /**
+   * The shortest time to live on the holder's masters, in milliseconds. It is null if the lock never expires, and
+   * absent if the lock is free or the time is unknown.
+   */
   readonly ttlMs?: number | null;
-  /** the same as a time of the local clock, for counting down */
+  /** The end of `ttlMs` by the local clock, to which a view counts down. */
   readonly expiresAt?: number;
-  /** true: it has no time to live, and ends with the session of its holder */
+  /** Whether the lock has no time to live because it ends with its holder's session, as in ZooKeeper. */
   readonly endsWithSession?: boolean;
-  /** the largest time to live seen for this hold in milliseconds: what it was acquired or renewed with */
+  /** The largest time to live seen for this hold. It approximates what the lock was acquired or renewed with. */
   readonly largestTtlMs?: number;
-  /** how often its holder has acquired it (reentrancy), or how many permits are taken, where the library counts */
+  /** How often the holder has acquired a reentrant lock, or how many permits are taken, if the library counts that. */
   readonly acquiredCount?: number;
-  /** 64 bits: decimal */
+  /** The fencing token in decimal digits, since it has 64 bits. */
   readonly fencing?: string;
-  /** only of a lock over more than one master */
+  /** The quorum of a lock that spans several masters, or several entries of one server. */
   readonly quorum?: Quorum;
   readonly waiters: Waiters;
-  /** in the order of the snapshot's masters */
+  /** The lock's state on each of its masters, in the order of the snapshot's masters. */
   readonly masters: readonly LockAtMaster[];
-  /** oldest first, bounded */
+  /** The lock's latest events, oldest first. */
   readonly timeline: readonly TimelineEntry[];
-  /** the changes that would be safe, if the profile allows edits */
+  /** The plan for releasing the lock safely, which can be applied if the profile allows edits. */
   readonly release?: ReleasePlan;
-  /** `ttl` is a suggestion: the largest seen */
+  /** The plan for extending the lock safely. Its `ttl` is only a suggestion, namely the largest one seen. */
   readonly extend?: ExtendPlan;
 }
 
 export interface Holder {
-  /** identifies the hold in its library's own terms, in one line that is safe to show */
+  /** What identifies the hold in its library's own terms, as one line that is safe to show. */
   readonly id: string;
-  /** the value as its document shows it, if a serializer wrote it; one line that is safe to show */
+  /** The decoded value if a serializer wrote it, as one line that is safe to show. */
   readonly decoded?: string;
-  /** the parts of it that the library wrote: uuid, thread, host, pid, owner; times in milliseconds since 1970 */
+  /** What the library has stored about the holder, such as its host and thread. Times are milliseconds since 1970. */
   readonly parts: readonly HolderPart[];
-  /** of a read-write lock */
+  /** The side of a read-write lock that the holder has. */
   readonly mode?: "read" | "write";
   readonly count?: number;
-  /** of its own permit or read hold, in milliseconds since 1970 by the server's clock, where that differs from the lock's */
+  /**
+   * When the holder's own permit or read hold expires, if that differs from the lock. It is in milliseconds since 1970
+   * by the server's clock.
+   */
   readonly until?: number;
-  /** the holder's connection, if it is certain (address, name or pid match) */
+  /** The holder's connection, if exactly one client's name contains the holder's ID, or its host and process ID. */
   readonly client?: LockClient;
 }
 
@@ -190,19 +206,22 @@ export interface HolderPart {
 
 export interface Quorum {
   readonly state: "whole" | "fragile" | "split" | "residue" | "free" | "unknown";
-  /** number of masters that have the most frequent value */
+  /** The number of masters that have the most frequent value. */
   readonly have: number;
   readonly need: number;
-  /** number of masters in the profile, whether or not they respond */
+  /** The number of masters in the profile, whether or not they respond. */
   readonly of: number;
   readonly unreachable: number;
-  /** milliseconds: the holder's least time to live less the drift that the algorithm allows for; absent without a quorum */
+  /**
+   * The holder's shortest time to live, less the clock drift that the algorithm allows for. It is absent without a
+   * quorum.
+   */
   readonly validityMs?: number;
 }
 
 /**
- * The waiters of a lock. "unknown", never 0, if the library leaves no trace of them. Unless `exact`, `count` is a lower
- * bound.
+ * The waiters of a lock. They are "unknown", never 0, if the library leaves no trace of them. Unless `exact` is true,
+ * `count` is a lower bound.
  */
 export type Waiters =
   | "unknown"
@@ -210,9 +229,9 @@ export type Waiters =
 
 export interface Waiter {
   readonly id: string;
-  /** when it joined the queue, in milliseconds since 1970 by the server's clock */
+  /** When the waiter joined the queue, in milliseconds since 1970 by the server's clock. */
   readonly since?: number;
-  /** when it will be passed over, in milliseconds since 1970 by the server's clock */
+  /** When the waiter will be passed over, in milliseconds since 1970 by the server's clock. */
   readonly deadline?: number;
 }
 
@@ -225,12 +244,15 @@ export interface LockAtMaster {
 }
 
 export interface TimelineEntry {
-  /** milliseconds since 1970. A sampled event happened between the previous sample (`after`) and this time. */
+  /**
+   * When the event was seen, in milliseconds since 1970. A sampled event happened between the previous sample (`after`)
+   * and this time.
+   */
   readonly at: number;
   readonly after?: number;
-  /** found: the state in the first sample */
+  /** What happened. "found" stands for the state in the first sample. */
   readonly what: "found" | "acquired" | "renewed" | "handedOver" | "released" | "expired" | "gone" | "state";
-  /** "sampled": seen by comparing two samples · "event": told by the server */
+  /** How the event is known: by comparing two samples, or from a notification of the server. */
   readonly source: "sampled" | "event";
   readonly text: Text;
 }

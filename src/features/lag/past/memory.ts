@@ -1,10 +1,13 @@
 // What a monitor keeps of its groups across a reload. It is plain JSON with names, offsets and times, and no values.
 
-/** The store of one connection. */
+/** The store for the groups of one connection. */
 export interface LagMemory {
-  /** Never rejects: what cannot be read is left out. */
+  /** Loads the stored groups. It never rejects, but leaves out what cannot be read. */
   load(): Promise<readonly GroupMemory[]>;
-  /** Called after each snapshot. The store decides when to call `list`, and takes as many groups as fit, worst first. */
+  /**
+   * Offers the groups after each snapshot. The store decides when to call `list`, and takes as many as fit, worst
+   * first.
+   */
   save(list: () => Iterable<GroupMemory>): void;
 }
 
@@ -17,15 +20,18 @@ export interface GroupMemory {
 
 /** A partition or queue in which work was waiting. */
 export interface WaitMemory {
-  /** `orders/2` */
+  /** The partition's key, such as `orders/2`. */
   readonly partition: string;
   /** Where the consumers stood, such as the committed offset. The wait goes on only if they still stand there. */
   readonly place: string;
   readonly since: number;
-  /** These are as in `GroupHistory` and its `Conclusions`. */
+  /** The time of the sample before `since`. The wait began between the two. */
   readonly waitingAfter?: number;
+  /** When the commit last moved, if that is known to a few seconds. */
   readonly progressAt?: number;
+  /** When the partition was last judged stuck. */
   readonly stuckAt?: number;
+  /** The longest recent time, in milliseconds, that records waited for a commit. */
   readonly gap?: number;
   /** The end offset at `since`, in decimal digits. */
   readonly endThen: string;
@@ -33,14 +39,14 @@ export interface WaitMemory {
 
 export interface TimelineMemory {
   readonly points: readonly (readonly [at: number, lag: number | null])[];
-  /** A count of null begins a period that is unknown. */
+  /** The changes in the number of members. A count of null begins a period that is unknown. */
   readonly members: readonly (readonly [at: number, count: number | null, joined: number])[];
   readonly incidents: readonly Incident[];
-  /** As in `Timeline`. */
+  /** The time of the last point that lacks the lag of internal topics. */
   readonly partialUntil?: number;
 }
 
-/** A stall that has ended, a reset, or a commit that has passed deleted records. Offsets are decimal digits, and absent for a queue. */
+/** A stall, a reset, or a commit that has passed deleted records. Offsets are decimal digits, and a queue has none. */
 export interface Incident {
   readonly kind: "stall" | "reset" | "loss";
   readonly from: number;
@@ -51,6 +57,6 @@ export interface Incident {
   readonly offset?: string;
   /** The offset before a reset or a loss. */
   readonly before?: string;
-  /** True: the same happened in other partitions. */
+  /** Whether the same happened in other partitions. */
   readonly hasOthers?: boolean;
 }

@@ -2,7 +2,7 @@
 import type { Position } from "../../../core/contract/lag";
 import type { Text } from "../../../core/text";
 
-/** The past that is read without a request, and the most that is kept. */
+/** How far back the past is read unless more is requested. `MAX_PAST_MS` is the most that is kept. */
 export const DEFAULT_PAST_MS = 3_600_000;
 export const MAX_PAST_MS = 24 * DEFAULT_PAST_MS;
 
@@ -15,11 +15,11 @@ export interface TrendPoint {
 export interface GroupStory {
   /** The total lag, oldest first and unevenly spaced. The time on both sides of a null is unknown, up to the next points. */
   readonly points: readonly TrendPoint[];
-  /** Present if some of the points are only lower bounds. */
+  /** A note that some of the points are only lower bounds. */
   readonly caveat?: Text;
-  /** Oldest first. The time outside of these spans is unknown. */
+  /** The periods with and without members, oldest first. The time outside of them is unknown. */
   readonly members: readonly MemberSpan[];
-  /** Newest first. */
+  /** What has happened to the group, newest first. */
   readonly events: readonly LagEvent[];
 }
 
@@ -31,26 +31,29 @@ export interface MemberSpan {
 
 export interface LagEvent {
   /**
-   * "outage": no members · "stall": no progress · "restarts": members left and rejoined · "reset": an offset was set ·
-   * "loss": the group went on after records that had been deleted
+   * What happened. In an "outage", the group had no members, and in a "stall", it made no progress. With "restarts",
+   * members left and rejoined. A "reset" set an offset, and after a "loss", the group went on beyond deleted records.
    */
   readonly kind: "outage" | "stall" | "restarts" | "reset" | "loss";
   readonly from: number;
-  /** Absent while it lasts. Equal to `from` for a moment. */
+  /** When the event ended. It is absent while the event lasts, and equals `from` if it had no duration. */
   readonly to?: number;
-  /** Whole sentences, without the group's name and the period. */
+  /** The description in whole sentences, without the group's name and the period. */
   readonly text: Text;
-  /** True: work waited because of it, unlike a quick restart or a pause with nothing to read. */
+  /** Whether work waited because of the event, unlike during a quick restart or a pause with nothing to read. */
   readonly isTrouble: boolean;
   readonly position?: Position;
 }
 
 /** How much of a connection's past is known. It is never a gap, since the present is complete without it. */
 export interface PastStatus {
-  /** "reading": verdicts may change in a moment · "onRequest": the server has more, which is not read unasked */
+  /**
+   * The progress of reading the past. While it is "reading", verdicts may change in a moment. With "onRequest", the
+   * server has more, which is read only on request.
+   */
   readonly state: "reading" | "onRequest" | "settled";
   /** The earliest time of which anything is known. */
   readonly since: number;
-  /** Why not more is known. */
+  /** Why no more of the past is known. */
   readonly why?: Text;
 }

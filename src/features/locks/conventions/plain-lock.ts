@@ -13,19 +13,21 @@ import {
   wholeString,
 } from "../convention";
 
-/** The lock that a program takes without a lock library: `SET key value NX`, or the "add" of its cache library. */
-
 export const SET_NX_LOCK: Text = text("SET NX lock");
 
-/** Max bytes of a value that is text. */
+/** The maximum number of bytes in a lock's value that is text. */
 const MAX_TEXT_LENGTH = 256;
-/** Max bytes of a serialized object. It must expire, since a long value that stays is more likely a document. */
+/**
+ * The maximum number of bytes in a serialized object. Such a lock must expire, since a long value that stays is more
+ * likely a document.
+ */
 export const MAX_OBJECT_LENGTH = 2_048;
 /** How serializers begin an object: binary formats, JSON and PHP. */
 const OBJECT = /^(?:[^ -~]|\{"|\["|[aO]:\d)/;
-/** Values of a flag that is off. */
+/** The values of a flag that is off. */
 const OFF = /^(?:0|false|no|off|free|unlocked|released)$/i;
 
+/** The lock that a program takes without a lock library: `SET key value NX`, or the "add" of its cache library. */
 export const casLock: Convention = {
   id: "cas",
   title: SET_NX_LOCK,
@@ -58,7 +60,10 @@ export const casLock: Convention = {
   },
 };
 
-/** Part of a random token or a precise time. A value without one, such as `1` or a host name, recurs in later holds. */
+/**
+ * Matches a part of a random token or of a precise time. A value without one, such as `1` or a host name, recurs in
+ * later holds.
+ */
 const UNIQUE = /[0-9a-fA-F]{8}|\d\d:\d\d:\d\d|^(?=.*[A-Z].*[A-Z])(?=.*[a-z].*[a-z])[\w+/=-]{10,64}$|[A-Za-z0-9]{20}/;
 
 export const isUniqueToken = (value: string): boolean => UNIQUE.test(value);
@@ -69,7 +74,7 @@ const TIME_FIELD = new RegExp(
   String.raw`"(?:(?:acquired|locked|started)(?:_?(?:at|time))?|since)"\s*:\s*"?(${TIME})["\s,}]`,
   "i",
 );
-/** An older number is more likely an ID than a time. */
+/** The maximum age of a start time in a lock's value. An older number is more likely an ID than a time. */
 const MAX_AGE_MS = 30 * DAY_MS;
 
 /**

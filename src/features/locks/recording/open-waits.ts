@@ -8,7 +8,7 @@ import type { HoldTimeline, Lane, Recording, Span } from "./snapshot";
 
 export type GetTimeline = (id: string) => HoldTimeline | undefined;
 
-/** Max timelines that one update builds to find such a wait. */
+/** The maximum number of timelines that one update builds to find a wait that may be a deadlock. */
 const MAX_CHECKED_WAITS = 20;
 
 const listSpans = ({ spans }: Lane, wanted: Span["state"]) => spans.filter(({ state }) => state === wanted);

@@ -26,7 +26,7 @@ import { CallReader, FLUSHES, type KeyStep, LISTINGS } from "./steps/call-reader
 import type { Step } from "./steps/step";
 import { buildTimeline } from "./timeline";
 
-/** Redis' default for `maxclients`. */
+/** The number of clients that are remembered, which is Redis' default for `maxclients`. */
 const MAX_CLIENTS = 10_000;
 /** The holds that are kept for timelines: about this many in all, and within these bounds for each lock. */
 const KEPT_HOLDS = { total: 6_000, min: 2, max: 60 };
@@ -35,7 +35,7 @@ const KEPT_HOLDS = { total: 6_000, min: 2, max: 60 };
 const CHECK_MS = 250;
 /** For how long after `KEYS` or `SCAN` a client's deletions count as a cleanup. */
 const CLEANUP_MS = 100;
-/** Max keys that are read at once. */
+/** The maximum number of keys in doubt that are read at once. */
 const MAX_DOUBTS = 250;
 
 export class LockReplay implements FeedSink {
@@ -52,7 +52,7 @@ export class LockReplay implements FeedSink {
   private checkedAt: number;
   private lastKeyId = 0;
 
-  /** @param selects the locks that get rows and findings; absent: all */
+  /** @param selects Whether a lock gets a row and findings. By default, all locks do. */
   constructor(
     private readonly source: Pick<LockSource, "settings" | "masters" | "database">,
     private readonly from: number,
@@ -124,7 +124,7 @@ export class LockReplay implements FeedSink {
     };
   }
 
-  /** Undefined for a pattern. */
+  /** Builds the timeline of one lock. Returns undefined for the row of a pattern. */
   timeline(rowId: string): HoldTimeline | undefined {
     const lock = [...this.table].find((one) => one.isLock && one.rowId === rowId);
     return lock && buildTimeline(lock, this.until);

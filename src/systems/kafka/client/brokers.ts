@@ -14,9 +14,12 @@ import releases from "./protocol/releases.json";
 
 export interface Brokers {
   readonly metadata: ClusterMetadata;
-  /** by id; `fenced`: registered, but without contact to the controller (known since Kafka 4.0) */
+  /**
+   * The brokers, sorted by ID. A fenced one is registered, but has no contact with the controller. Kafka reports those
+   * since 4.0.
+   */
   readonly brokers: readonly (Broker & { readonly fenced: boolean })[];
-  /** the id of the active controller, which need not be a broker; absent if unknown */
+  /** The ID of the active controller, which need not be a broker. It is absent if unknown. */
   readonly controller?: number;
 }
 
@@ -40,7 +43,7 @@ export async function addFencedBrokers(cluster: Cluster, metadata: ClusterMetada
   };
 }
 
-/** The first version that reports fenced brokers. */
+/** The first version of DescribeCluster that reports fenced brokers. */
 const WITH_FENCED = 2;
 
 export async function fencedBrokers(cluster: Cluster): Promise<readonly Broker[]> {
@@ -75,10 +78,10 @@ async function activeController(cluster: Cluster): Promise<number | undefined> {
 
 export interface LogDirectory {
   readonly path: string;
-  /** size of the disk and its free space in bytes; absent before Kafka 3.3 */
+  /** The size of the disk in bytes. Like `free`, it is absent before Kafka 3.3. */
   readonly total?: bigint;
   readonly free?: bigint;
-  /** Kafka's error code, or 0 */
+  /** Kafka's error code, or 0 if there is no error. */
   readonly error: number;
   readonly partitions: readonly StoredPartition[];
 }
@@ -87,7 +90,7 @@ interface StoredPartition {
   readonly topic: string;
   readonly partition: number;
   readonly size: bigint;
-  /** true: an unfinished copy, while the replica moves to another directory of its broker */
+  /** Whether this is the unfinished copy of a replica that is moving to another directory of its broker. */
   readonly isFuture: boolean;
 }
 
@@ -122,17 +125,17 @@ const known = (bytes: bigint): bigint | undefined => (bytes >= 0n ? bytes : unde
 /** The release of a broker's software, as "4.3". */
 export interface Release {
   readonly version: string;
-  /** true: this release or a later one */
+  /** Whether the broker may also run a later release. */
   readonly orNewer: boolean;
 }
 
 export const releaseText = ({ version, orNewer }: Release): Text =>
   orNewer ? text("Kafka {0} or newer", version) : verbatim(`Kafka ${version}`);
 
-/** The fields of ApiVersions. */
+/** The fields of an ApiVersions request, which name this client. */
 export const CLIENT_SOFTWARE = { clientSoftwareName: "cluster-observer", clientSoftwareVersion: "1" };
 
-/** No request returns the release of a broker. It is derived from the supported versions, or from the settings. */
+/** Derives a broker's release from its supported versions or its settings, since no request returns it. */
 export async function fetchRelease(cluster: Cluster, id: number): Promise<Release | undefined> {
   const response = await cluster.askNode(id, "ApiVersions", CLIENT_SOFTWARE);
   const feature = response.list("supportedFeatures").find((known) => known.string("name") === "metadata.version");
@@ -143,7 +146,9 @@ const LEVELS = Object.entries(releases)
   .map(([level, version]) => ({ level: Number(level), version }))
   .sort((one, other) => other.level - one.level);
 
-/** @param level the highest `metadata.version` that the broker supports, known since Kafka 3.3 */
+/**
+ * Finds the release from the highest `metadata.version` that a broker supports. Brokers report that since Kafka 3.3.
+ */
 export function releaseOfLevel(level: number): Release | undefined {
   const found = LEVELS.find((known) => known.level <= level);
   return found && { version: found.version, orNewer: found.level < level };
@@ -151,7 +156,10 @@ export function releaseOfLevel(level: number): Release | undefined {
 
 const PROTOCOL = "inter.broker.protocol.version";
 
-/** With ZooKeeper, the default of this setting is the release ("2.7-IV2"). If it was set, it may be an earlier one. */
+/**
+ * Reads the release of a broker that uses ZooKeeper from its protocol setting, whose default is the release
+ * ("2.7-IV2"). A value that someone has set may name an earlier one.
+ */
 async function releaseInSettings(cluster: Cluster, id: number): Promise<Release | undefined> {
   const settings = await fetchBrokerConfig(cluster, id, [PROTOCOL]);
   const setting = settings.find(({ name }) => name === PROTOCOL);

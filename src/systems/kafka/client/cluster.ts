@@ -17,22 +17,22 @@ import { type RoutedLink, Router } from "./routing/router";
 import { chooseChannel, Link, type RequestOptions } from "./transport/link";
 
 export interface ClusterOptions {
-  /** the brokers of the profile */
+  /** The brokers that the profile names. */
   readonly bootstrap: readonly HostPort[];
   readonly hostMap: HostMap;
   readonly security: { readonly tls?: TlsSettings; readonly sasl?: Mechanism };
   readonly context: Pick<SessionContext, "dial" | "timeout" | "log" | "sent" | "rejectedLogins">;
-  /** the requests that one edit may send in addition; they are never sent twice */
+  /** The changes that one edit may send in addition to reads. They are never sent twice. */
   readonly permit?: Permit;
 }
 
-/** The answers of several brokers, and the failures of the others. */
+/** The responses of several brokers and the failures of the others, both by broker ID. */
 export interface BrokerResponses<T> {
   readonly responses: ReadonlyMap<number, T>;
   readonly failures: ReadonlyMap<number, Failure>;
 }
 
-/** Shared by all calls to a cluster. */
+/** The state that all calls to a cluster share. */
 interface Connections {
   readonly router: Router;
   readonly throttles: Map<number, Throttle>;
@@ -84,7 +84,7 @@ export class Cluster {
     return new Cluster(options, this.signal, createConnections(options, this.router));
   }
 
-  /** The ids of the last announced brokers, in order. */
+  /** The IDs of the brokers that the cluster announced last, in ascending order. */
   get brokers(): readonly number[] {
     return [...this.router.directory.nodes.keys()].sort((one, other) => one - other);
   }
@@ -94,7 +94,7 @@ export class Cluster {
     this.router.directory.learn(view, hasAllTopics);
   }
 
-  /** Where a broker was last asked, before `hostMap`. */
+  /** The address of the connection to a broker, before `hostMap` is applied. */
   locate(id: number): HostPort | undefined {
     return this.router.findLink(id)?.endpoint;
   }
@@ -111,7 +111,8 @@ export class Cluster {
   }
 
   /**
-   * Asks any broker. Rejects if none answers. If one is slow, another is asked as well, so `pieces` may arrive twice.
+   * Asks any broker, and rejects if none responds. If one is slow, another is asked as well, so `pieces` may arrive
+   * twice.
    */
   ask(api: ApiName, fields: Struct, minVersion?: number, pieces?: Pieces): Promise<Fields> {
     return this.router.tryAny(this.signal, (route, signal) => {
@@ -126,22 +127,27 @@ export class Cluster {
     return this.through(reach, api, fields, signal, { minVersion, pieces });
   }
 
-  /** milliseconds that a whole call may take */
+  /** The time in milliseconds that a whole call may take. */
   get timeout(): number {
     return this.options.context.timeout();
   }
 
-  /** milliseconds for one of several brokers, so that there is time left for the answers of the others */
+  /**
+   * The time in milliseconds that one of several brokers may take. It leaves time to use the responses of the others.
+   */
   get nodeTimeout(): number {
     return this.timeout * NODE_SHARE;
   }
 
-  /** milliseconds until this call times out */
+  /** The time in milliseconds until this call times out. */
   get timeLeft(): number {
     return this.startedAt + this.timeout - performance.now();
   }
 
-  /** milliseconds that this call may still spend on retries, so that it can report their cause before it times out */
+  /**
+   * The time in milliseconds that this call may still spend on retries. It ends well before the timeout, so that the
+   * call can report their cause.
+   */
   get retryTime(): number {
     return this.startedAt + this.timeout * RETRY_SHARE - performance.now();
   }
@@ -153,8 +159,8 @@ export class Cluster {
   }
 
   /**
-   * Runs one call per broker, each with its own deadline, so that a dead broker only costs its own answer.
-   * @param brokerTimeout milliseconds for one broker
+   * Runs one call per broker, each with its own deadline, so that a dead broker costs only its own response.
+   * @param brokerTimeout Returns the time in milliseconds that a broker may take.
    */
   async each<T>(
     ids: Iterable<number>,
@@ -189,7 +195,7 @@ export class Cluster {
     return this.router.findLink(id)?.link.versions(api);
   }
 
-  /** milliseconds since 1970 when the connection to a broker was opened; absent if there is none */
+  /** When the connection to a broker was opened, in milliseconds since 1970. It is undefined without a connection. */
   readySince(id: number): number | undefined {
     return this.router.findLink(id)?.link.readySince;
   }
@@ -202,7 +208,7 @@ export class Cluster {
     return this.shared.router;
   }
 
-  /** If the connection ends during a request that only reads, it is sent once more: brokers close idle connections. */
+  /** Sends a request. A read is sent once more if its connection closes, because brokers close idle connections. */
   private async through(
     reach: () => Promise<RoutedLink>,
     api: ApiName,
@@ -227,7 +233,7 @@ export class Cluster {
   }
 }
 
-/** Share of the whole timeout for one of several brokers. */
+/** The share of the whole timeout that one of several brokers may take. */
 const NODE_SHARE = 0.6;
 const RETRY_SHARE = 0.4;
 

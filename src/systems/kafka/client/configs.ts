@@ -7,9 +7,9 @@ import { type Fields, MalformedError } from "./protocol/schema";
 
 export interface ConfigEntry {
   readonly name: string;
-  /** absent if it is a secret */
+  /** The setting's value. It is absent if the setting is secret or has no value. */
   readonly value?: string;
-  /** where the value comes from: set for the topic or broker, for the cluster, in a file, or by default */
+  /** Where the value was set: for the topic, for the broker, for the cluster, in a file, or by default. */
   readonly source: ConfigSource;
 }
 
@@ -20,8 +20,8 @@ export const TOPIC = 2;
 const BROKER = 4;
 
 /**
- * The settings of a topic, by name.
- * @param keys only these
+ * Fetches the settings of a topic, sorted by name.
+ * @param keys The names of the wanted settings, or null for all.
  */
 export async function fetchTopicConfig(
   cluster: Cluster,
@@ -32,7 +32,10 @@ export async function fetchTopicConfig(
   return readConfig(response, text("The configuration of the topic {0}", topic));
 }
 
-/** The settings of a topic, by name, each with the broker's description in HTML. Older brokers send none. */
+/**
+ * Fetches the settings of a topic, sorted by name, each with the broker's description in HTML. Older brokers send no
+ * descriptions.
+ */
 export async function fetchDocumentedConfig(cluster: Cluster, topic: string) {
   const request = { ...buildRequest(TOPIC, topic, null), includeDocumentation: true };
   const response = await cluster.ask("DescribeConfigs", request);
@@ -43,11 +46,11 @@ export async function fetchDocumentedConfig(cluster: Cluster, topic: string) {
 }
 
 export interface TopicSetting extends ConfigEntry {
-  /** the value without a setting of the topic; absent if the broker does not report it */
+  /** The value that applies if the topic does not set its own. It is absent if the broker does not report it. */
   readonly inherited?: string;
 }
 
-/** The settings of a topic, by name, with the values that a reset would restore. */
+/** Fetches the settings of a topic, sorted by name, with the values that a reset would restore. */
 export async function fetchTopicSettings(cluster: Cluster, topic: string): Promise<readonly TopicSetting[]> {
   const response = await cluster.ask("DescribeConfigs", { ...buildRequest(TOPIC, topic, null), includeSynonyms: true });
   const entries = readConfig(response, text("The configuration of the topic {0}", topic));
@@ -70,7 +73,7 @@ function inTopicUnit(name: string, value: string | undefined): string | undefine
   return value.startsWith("-") ? "-1" : String(BigInt(value) * factor);
 }
 
-/** Synonyms come in the order of precedence. */
+/** The value of the first synonym that the topic has not set. Kafka lists synonyms in the order of precedence. */
 const inheritedValue = (config: Fields): string | undefined =>
   config
     .list("synonyms")
@@ -85,7 +88,10 @@ const COARSE_DEFAULTS: ReadonlyMap<string, readonly string[]> = new Map([
   ["segment.jitter.ms", ["log.roll.jitter.hours"]],
 ]);
 
-/** Undefined if the user may not read the settings of brokers. */
+/**
+ * Reads the values for `COARSE_DEFAULTS` from a broker. Returns undefined if that fails, for example without
+ * permission.
+ */
 async function coarseDefaults(cluster: Cluster): Promise<ReadonlyMap<string, string | undefined> | undefined> {
   const [broker] = cluster.brokers;
   if (broker === undefined) return undefined;
@@ -96,7 +102,7 @@ async function coarseDefaults(cluster: Cluster): Promise<ReadonlyMap<string, str
   return new Map([...COARSE_DEFAULTS].map(([name, own]) => [name, own.map(valueOfKey).find(Boolean)]));
 }
 
-/** Some settings of many topics in one request, by topic. Topics whose settings may not be read are missing. */
+/** Fetches some settings of many topics in one request, by topic. Topics whose settings cannot be read are left out. */
 export async function fetchTopicConfigs(
   cluster: Cluster,
   topics: readonly string[],
@@ -108,12 +114,12 @@ export async function fetchTopicConfigs(
 
 export interface TopicConfigResult {
   readonly topic: string;
-  /** Kafka's error code, or 0 */
+  /** Kafka's error code, or 0 if there is no error. */
   readonly error: number;
   readonly entries: readonly ConfigEntry[];
 }
 
-/** Like `fetchTopicConfigs`, with the error of each topic. */
+/** Fetches some settings of many topics in one request, with the error code of each topic. */
 export async function describeTopicConfigs(
   cluster: Cluster,
   topics: readonly string[],
@@ -131,7 +137,10 @@ export async function describeTopicConfigs(
   }));
 }
 
-/** Like `describeTopicConfigs`, by topic. It does not ask for what would be denied, since a broker logs each denial. */
+/**
+ * Returns the results of `describeTopicConfigs` by topic. It does not ask for what would be denied, since a broker logs
+ * each denial.
+ */
 export async function describePermittedConfigs(
   cluster: Cluster,
   topics: readonly string[],
@@ -148,8 +157,8 @@ export async function describePermittedConfigs(
 }
 
 /**
- * The settings of a broker, by name. Only the broker itself knows them.
- * @param keys only these
+ * Fetches the settings of a broker, sorted by name. Only that broker knows them.
+ * @param keys The names of the wanted settings, or null for all.
  */
 export async function fetchBrokerConfig(
   cluster: Cluster,

@@ -34,7 +34,10 @@ async function servesGroup(cluster: Cluster, broker: number, id: string): Promis
   return !response.list("groups").some((group) => isLoading(group.number("errorCode")));
 }
 
-/** The coordinator of a group that no broker lists, such as a deleted one. All others respond that they are not it. */
+/**
+ * Finds the coordinator of a group that no broker lists, such as a deleted one. It asks all brokers, of which only the
+ * coordinator accepts the request.
+ */
 export async function findCoordinator(cluster: Cluster, id: string): Promise<number> {
   const { responses, failures } = await cluster.each(cluster.brokers, (broker, inner) =>
     servesGroup(inner, broker, id),
@@ -44,7 +47,7 @@ export async function findCoordinator(cluster: Cluster, id: string): Promise<num
   throw failure ?? responseFailure(ErrorCode.coordinatorNotAvailable, text("The group {0}", shown(id)));
 }
 
-/** The most IDs to try. Far fewer cover the default of 50 partitions. */
+/** The maximum number of group IDs to try. Far fewer cover the default of 50 partitions. */
 const MAX_PROBE_IDS = 10_000;
 
 /** The partition of the groups' topic that stores a group, by Java's hash code of the ID. */
@@ -53,7 +56,7 @@ export function findGroupPartition(id: string, partitions: number): number {
   return (Math.abs(hash) & 0x7fffffff) % partitions;
 }
 
-/** A group ID that Kafka assigns to a partition. Describing it creates nothing. */
+/** Finds a group ID that Kafka would store in this partition. Describing that group creates nothing. */
 export function findProbeGroup(partition: number, partitions: number): string | undefined {
   for (let suffix = 0; suffix < MAX_PROBE_IDS; suffix++) {
     const id = `cluster-observer-probe-${suffix}`;

@@ -18,17 +18,23 @@ export const notDelivered = (partition: Text): DelayFailure =>
     fix: text("Try again, or ask for a higher remote.fetch.max.wait.ms on the broker."),
   });
 
-/** A small request gets a throttle time of a few milliseconds, although the quota frees up only once a second. */
+/**
+ * The shortest pause after a rejected request. A small request gets a throttle time of a few milliseconds, although the
+ * quota frees up only once a second.
+ */
 const MIN_WAIT_MS = 100;
-/** several times Kafka's default quota window of 11 s */
+/**
+ * How long a quota may reject every request before waiting counts as useless. That is several times Kafka's default
+ * quota window of 11 s.
+ */
 const MAX_STARVATION_MS = 60_000;
 const IDLE_RESET_MS = 5_000;
 
 /** The Fetch quota of one broker. It is shared by all calls, because the broker mutes the socket that they share. */
 export class Throttle {
-  /** `performance.now()` from which the broker accepts the next request */
+  /** The value of `performance.now()` from which the broker accepts the next request. */
   until = 0;
-  /** consecutive responses that were empty because of the quota */
+  /** The number of consecutive responses that were empty because of the quota. */
   rejections = 0;
   private since = 0;
 
@@ -36,7 +42,7 @@ export class Throttle {
     return Math.max(0, this.until - performance.now());
   }
 
-  /** Waiting is unlikely to help, as when one batch is larger than the quota of a whole window. */
+  /** Whether waiting is unlikely to help, as when one batch is larger than the quota of a whole window. */
   get isStarved(): boolean {
     return this.until - this.since > MAX_STARVATION_MS;
   }

@@ -10,12 +10,12 @@ import { isCompactedAway } from "./storage";
 
 export interface Fetched {
   readonly highWatermark: bigint;
-  /** the first offset of the oldest open transaction, or the high watermark */
+  /** The first offset of the oldest open transaction, or else the high watermark. */
   readonly lastStableOffset: bigint;
   readonly logStart: bigint;
-  /** aborted transactions with records in `records`; only with isolation 1 */
+  /** The aborted transactions that overlap `records`. The broker reports them only with isolation 1. */
   readonly aborted: readonly AbortedTransaction[];
-  /** record batches as in the log; the last one may be truncated */
+  /** The record batches as the log stores them. The last one may be truncated. */
   readonly records: Uint8Array;
 }
 
@@ -26,19 +26,22 @@ export interface AbortedTransaction {
 
 export interface FetchPosition extends PartitionName {
   readonly offset: bigint;
-  /** a lower limit than `FetchLimits.bytes` for this partition */
+  /** A limit for this partition. It applies only if it is below `FetchLimits.bytes`. */
   readonly bytes?: number;
 }
 
 export interface FetchLimits {
-  /** largest size of the answer for one partition; the first partition returns at least one batch, however large */
+  /** The maximum number of bytes for one partition. The first partition returns at least one batch, however large. */
   readonly bytes: number;
-  /** for all partitions together; absent: `bytes` */
+  /** The maximum number of bytes for all partitions together. The default is `bytes`. */
   readonly allBytes?: number;
   readonly isolation: Isolation;
 }
 
-/** "outside": the offset is not in the log; "delayed": its records did not arrive; `error`: Kafka's error code. */
+/**
+ * The result for one partition. It is "outside" if the offset is not in the log, and "delayed" if the records did not
+ * arrive. `error` is Kafka's error code.
+ */
 export type FetchResult = Fetched | "outside" | "delayed" | { readonly error: number };
 
 /** The offset before which a request with this isolation gets records. */
@@ -48,11 +51,11 @@ export const readableEnd = ({ lastStableOffset, highWatermark }: Fetched, isolat
 const RETRY_PAUSES_MS = [0, 100, 300, 600];
 
 /**
- * Reads a part of the log of several partitions of one leader, without a group or a session. The answers have the order
- * of the positions; undefined if the leader did not answer for a partition. Rejects with a `DelayFailure` if a quota
- * does not permit it in time.
+ * Reads a part of the log of several partitions of one leader, without a group or a session. The results have the order
+ * of the positions, with undefined for a partition that the leader has left out. Rejects with a `DelayFailure` if a
+ * quota does not permit the read in time.
  *
- * An empty answer for the first position means that there is no record up to `readableEnd`. For the others it proves
+ * An empty result for the first position means that there is no record up to `readableEnd`. For the others it proves
  * nothing: their next batch may be too large or in tiered storage.
  */
 export async function fetchLogs(
@@ -88,7 +91,10 @@ function halved({ bytes, allBytes = bytes, isolation }: FetchLimits, times: numb
   return { bytes: reduce(bytes), allBytes: reduce(allBytes), isolation };
 }
 
-/** A response that would exceed the quota has no partitions. A smaller one fits sooner. */
+/**
+ * Repeats a Fetch until the quota permits it. A response that would exceed the quota has no partitions, and a smaller
+ * one fits sooner.
+ */
 async function fetchWithinQuota(
   cluster: Cluster,
   leader: number,

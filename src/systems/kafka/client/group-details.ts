@@ -9,30 +9,33 @@ import { type ApiName, Fields, MalformedError, parseSchema } from "./protocol/sc
 
 export interface GroupDetails {
   readonly state: string;
-  /** name of the assignor; absent if nobody has joined */
+  /** The name of the assignor. It is absent if nobody has joined. */
   readonly assignor?: string;
-  /** counts the changes of members and subscriptions; only for the new protocols */
+  /** A counter of the changes to members and subscriptions. Classic groups report none. */
   readonly epoch?: number;
   readonly members: readonly Member[];
-  /** only for streams groups: the topics that each part of the topology reads */
+  /** The topics that each part of the topology reads. Only a streams group has them. */
   readonly subtopologies?: ReadonlyMap<string, readonly string[]>;
 }
 
 export interface Member {
   readonly id: string;
-  /** of a static member: `group.instance.id` */
+  /** The `group.instance.id` of a static member. */
   readonly instanceId?: string;
   readonly clientId: string;
   readonly host: string;
   readonly rack?: string;
   readonly epoch?: number;
-  /** names of topics; absent if the group's protocol does not report them */
+  /**
+   * The subscribed topics, with a pattern written as `/pattern/`. They are absent if the group's protocol does not
+   * report them.
+   */
   readonly subscribed?: readonly string[];
-  /** absent if the group's protocol does not report it */
+  /** The member's partitions. They are absent if the group's protocol does not report them. */
   readonly assigned?: readonly Assigned[];
 }
 
-/** The partitions of a topic that a member reads; for streams groups, of a subtopology. */
+/** The partitions of one topic that a member reads. In a streams group, `name` is that of a subtopology. */
 export interface Assigned {
   readonly name: string;
   readonly partitions: readonly number[];
@@ -147,7 +150,7 @@ function readModern(group: Fields, assigned: (assignment: Fields) => readonly As
   };
 }
 
-/** Java writes an address as `/10.0.0.1`. */
+/** Returns a member's address without the slash that Java puts before it, as in `/10.0.0.1`. */
 const parseClientHost = (member: Fields): string => member.string("clientHost").replace(/^\//, "");
 
 const readPartitions = (assignment: Fields): readonly Assigned[] =>
@@ -179,7 +182,10 @@ export function readSubscription(bytes: Uint8Array): readonly string[] | undefin
   return bytes.length ? attempt(() => read(SUBSCRIPTION, bytes).strings("topics")) : undefined;
 }
 
-/** The partitions of a member. Empty during a rebalance; undefined if the bytes have another format. */
+/**
+ * Parses the partitions of a member, which has none during a rebalance. Returns undefined if the bytes have another
+ * format.
+ */
 export function readAssignment(bytes: Uint8Array): readonly Assigned[] | undefined {
   if (!bytes.length) return [];
   return attempt(() =>

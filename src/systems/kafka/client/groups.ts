@@ -12,24 +12,24 @@ import type { Fields } from "./protocol/schema";
 /** A group as its coordinator lists it. */
 export interface GroupListing {
   readonly id: string;
-  /** `classic`, `consumer`, `share`, `streams`; absent before Kafka 3.8 */
+  /** The group's type: `classic`, `consumer`, `share` or `streams`. It is absent before Kafka 3.8. */
   readonly type?: string;
-  /** as Kafka writes it: `Stable`, `Empty`, `PreparingRebalance`; absent before Kafka 2.6 */
+  /** The state as Kafka writes it, such as `Stable` or `PreparingRebalance`. It is absent before Kafka 2.6. */
   readonly state?: string;
-  /** `consumer`, `connect`, …; "" where the group has none */
+  /** The kind of members, such as `consumer` or `connect`. It is empty if the group has never had a member. */
   readonly protocolType: string;
-  /** the id of the broker that lists the group, which is its coordinator */
+  /** The ID of the broker that lists the group. */
   readonly coordinator: number;
 }
 
 export interface Groups {
-  /** sorted by id */
+  /** The groups, sorted by ID. */
   readonly groups: readonly GroupListing[];
-  /** brokers that are down or did not respond, so that their groups are missing */
+  /** The failures of the brokers whose groups are missing, by broker ID. */
   readonly failures: ReadonlyMap<number, Failure>;
 }
 
-/** An empty list would be wrong if no broker has answered. */
+/** Throws the first failure if all brokers have failed, since an empty list would then be wrong. */
 export function throwIfNobodyResponded({ failures }: Groups, brokers: readonly number[]): void {
   const [failure] = failures.values();
   if (failure && brokers.every((id) => failures.has(id))) throw failure;
@@ -50,13 +50,13 @@ export async function listGroups(cluster: Cluster, metadata?: ClusterMetadata, o
 }
 
 export interface ListOptions {
-  /** milliseconds for which a broker is asked again while it loads its groups */
+  /** For how many milliseconds a broker is asked again while it loads its groups. */
   readonly loadingTimeout?: number;
-  /** milliseconds for one broker */
+  /** Returns the time in milliseconds that a broker may take. */
   readonly brokerTimeout?: (id: number) => number;
 }
 
-/** The groups of some coordinators, with one request to each. */
+/** Lists the groups that these brokers coordinate. */
 export async function listGroupsAt(
   cluster: Cluster,
   brokers: readonly number[],
@@ -77,9 +77,9 @@ export async function listGroupsAt(
 
 type Listing = Omit<GroupListing, "coordinator">;
 
-/** milliseconds between requests while a coordinator is loading its groups */
+/** The pauses between requests while a coordinator is loading its groups. */
 export const LOADING_PAUSES_MS: readonly number[] = [50, 100, 200, 400, 800, 1_600, 3_200];
-/** milliseconds after connecting in which an empty list may mean that the broker has just started */
+/** For how long after connecting an empty list of groups may mean that the broker has just started. */
 const BROKER_STARTUP_MS = 60_000;
 
 const mayBeStarting = (cluster: Cluster, id: number): boolean =>
@@ -122,13 +122,13 @@ const readListing = (group: Fields): Listing => ({
 export interface TopicCommits {
   readonly topic: string;
   readonly partitions: readonly number[];
-  /** the next offset to read; -1: no commit */
+  /** The next offset to read in each partition, or -1 without a commit. */
   readonly offsets: readonly bigint[];
-  /** Kafka's error codes by index; absent if there are none */
+  /** Kafka's error codes, by index in `partitions`. The map is absent if there are none. */
   readonly errors?: ReadonlyMap<number, number>;
-  /** number of undelivered records, if the broker counts them (share groups); -1: unknown */
+  /** The number of undelivered records in each partition, or -1 if unknown. Only share groups have this list. */
   readonly lags?: readonly bigint[];
-  /** What a consumer has stored beside each offset. Only `readWholeCommits` reads these two. */
+  /** What a consumer has stored beside each offset. Only `readWholeCommits` reads this and `leaderEpochs`. */
   readonly metadata?: readonly (string | null)[];
   readonly leaderEpochs?: readonly number[];
 }
@@ -138,15 +138,15 @@ export type GroupCommits =
   | { readonly commits: readonly TopicCommits[] }
   | { readonly error: number; readonly message?: string };
 
-/** The first version that can ask for many groups in one request (Kafka 3.0). */
+/** The first version of OffsetFetch that can ask for many groups in one request (Kafka 3.0). */
 const MANY_GROUPS = 8;
 
 /** Receives the commits of one group as soon as they are read. */
 type TakeCommits = (group: string, commits: GroupCommits) => void;
 
 /**
- * The commits of several groups, in one request to their coordinator; an older broker needs one request per group.
- * Nothing is written, and no group is joined.
+ * Fetches the commits of several groups in one request to their coordinator. An older broker needs one request per
+ * group. Nothing is written, and no group is joined.
  */
 export async function fetchCommits(
   cluster: Cluster,
@@ -171,9 +171,9 @@ export async function fetchCommits(
   if (error) throw responseFailure(error, brokerName(cluster, coordinator));
 }
 
-/** The first version that returns all partitions of a group without naming them (Kafka 0.10.2). */
+/** The first version of OffsetFetch that returns all partitions of a group without naming them (Kafka 0.10.2). */
 const ALL_PARTITIONS = 2;
-/** number of parallel requests */
+/** The number of parallel requests to a broker that takes only one group in each. */
 const AT_ONCE = 16;
 
 async function oneByOne(
@@ -250,7 +250,7 @@ function readOffsets(topic: Fields, name: string, offset: string): TopicCommits 
   return { ...commits, errors: new Map([...codes.entries()].filter(([, code]) => code !== 0)) };
 }
 
-/** The group's listing; undefined if no broker has it. Rejects if a broker that may have it did not answer. */
+/** Finds a group's listing, or undefined if no broker has it. Rejects if a broker that may have it did not respond. */
 export async function lookUpGroup(cluster: Cluster, id: string): Promise<GroupListing | undefined> {
   const { groups, failures } = await listGroups(cluster);
   const group = groups.find((candidate) => candidate.id === id);

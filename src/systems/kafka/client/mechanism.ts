@@ -2,9 +2,9 @@ import type { FailureParts } from "../../../core/failure";
 
 /** A SASL mechanism. One instance serves all sockets of a session. */
 export interface Mechanism {
-  /** as sent in SaslHandshake: "SCRAM-SHA-512" */
+  /** The name that SaslHandshake sends, such as "SCRAM-SHA-512". */
   readonly name: string;
-  /** what to do if a broker rejects the login */
+  /** What the user should do if a broker rejects the login. */
   readonly advice?: Pick<FailureParts, "fix" | "field">;
   /**
    * Runs for each socket, and again before the broker ends its SASL session. A `Failure` reaches the user unchanged; a
@@ -15,9 +15,9 @@ export interface Mechanism {
 
 /** One login on one socket. */
 export interface Login {
-  /** the broker's name as announced or as written in the profile, before the host map */
+  /** The broker's host name as announced or as written in the profile, before the host map is applied. */
   readonly host: string;
-  /** aborted when the connection to the broker is closed */
+  /** A signal that is aborted when the connection to the broker closes. */
   readonly signal: AbortSignal;
   /** Sends one SASL message and returns the response, both without a length prefix. */
   exchange(message: Buffer): Promise<Buffer>;

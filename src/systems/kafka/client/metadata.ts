@@ -12,10 +12,10 @@ import type { Fields } from "./protocol/schema";
 
 export interface ClusterMetadata {
   readonly clusterId?: string;
-  /** with ZooKeeper the controller; with KRaft it may be any broker */
+  /** The ID of the controller if the cluster uses ZooKeeper. With KRaft, it may be that of any broker. */
   readonly controllerId: number;
   readonly brokers: readonly Broker[];
-  /** sorted by name */
+  /** The topics, sorted by name. */
   readonly topics: readonly Topic[];
 }
 
@@ -28,25 +28,25 @@ export interface Broker {
 
 export interface Topic {
   readonly name: string;
-  /** a UUID in base64; absent before Kafka 2.8 */
+  /** The topic's UUID in base64url. It is absent before Kafka 2.8. */
   readonly id?: string;
   readonly internal: boolean;
-  /** Kafka's error code, or 0 */
+  /** Kafka's error code, or 0 if there is no error. */
   readonly error: number;
-  /** sorted by number */
+  /** The partitions, sorted by index. */
   readonly partitions: readonly Partition[];
 }
 
 export interface Partition {
   readonly index: number;
-  /** -1: there is none at the moment */
+  /** The leader's broker ID, or -1 if there is no leader at the moment. */
   readonly leader: number;
   readonly leaderEpoch: number;
   readonly replicas: readonly number[];
   readonly inSync: readonly number[];
-  /** replicas whose broker or disk is down */
+  /** The replicas whose broker or disk is down. */
   readonly offline: readonly number[];
-  /** how many of the replicas are Confluent's observers, which stay outside the ISR; set by `withObservers` */
+  /** How many of the replicas are Confluent's observers, which stay outside the ISR. Only `withObservers` sets this. */
   readonly observers?: number;
 }
 
@@ -63,12 +63,12 @@ export const isUnderReplicated = (partition: Partition): boolean =>
   !hidesReplicas(partition) &&
   partition.inSync.length < partition.replicas.length - (partition.observers ?? 0);
 
-/** Topics that Kafka and its tools keep for themselves. */
+/** Whether Kafka or one of its tools keeps this topic for itself. */
 export const isInternal = ({ name, internal }: Topic): boolean => internal || isInternalName(name);
 
 export const isInternalName = (name: string): boolean => name.startsWith("__");
 
-/** The number of partitions that each broker leads, by broker id. */
+/** The number of partitions that each broker leads, by broker ID. */
 export function partitionsLed(topics: readonly Topic[]): ReadonlyMap<number, number> {
   const led = new Map<number, number>();
   for (const { partitions } of topics) {
@@ -80,10 +80,7 @@ export function partitionsLed(topics: readonly Topic[]): ReadonlyMap<number, num
 /** A request for the brokers alone. */
 const METADATA_OF_NOTHING = buildMetadataRequest([]);
 
-/**
- * The brokers and topics of the cluster.
- * @param names "all", or [] for none
- */
+/** Fetches the brokers of the cluster and the named topics. An empty list asks for the brokers alone. */
 export async function fetchMetadata(
   cluster: Cluster,
   names: readonly string[] | "all",
@@ -94,11 +91,11 @@ export async function fetchMetadata(
 }
 
 export interface UnsortedMetadata extends Omit<ClusterMetadata, "topics"> {
-  /** by name */
+  /** The topics by name. */
   readonly topics: ReadonlyMap<string, Topic>;
 }
 
-/** Like `fetchMetadata`, without the sort, which blocks the event loop if there are very many topics. */
+/** Fetches the same as `fetchMetadata`, but does not sort the topics. Sorting very many blocks the event loop. */
 export async function fetchUnsortedMetadata(
   cluster: Cluster,
   names: readonly string[] | "all",
@@ -192,7 +189,7 @@ export async function findTopic(cluster: Cluster, name: string): Promise<Topic |
   return topic;
 }
 
-/** Like `findTopic`, but throws if the topic does not exist. */
+/** Fetches the current state of a topic. Rejects if it does not exist. */
 export async function needTopic(cluster: Cluster, name: string): Promise<Topic> {
   const topic = await findTopic(cluster, name);
   if (topic) return topic;
@@ -225,7 +222,7 @@ export interface PartitionName {
   readonly partition: number;
 }
 
-/** milliseconds between the attempts */
+/** The pauses in milliseconds between the attempts to reach a leader. */
 const PAUSES = [100, 300, 900];
 
 /**
@@ -250,9 +247,9 @@ export async function withLeader<T>(
   }
 }
 
-/** The versions of Metadata that report the cluster's authorised operations: Kafka 2.3 to 2.7. */
+/** The versions of Metadata that report the cluster's authorized operations: Kafka 2.3 to 2.7. */
 const [FIRST_WITH_OPERATIONS, LAST_WITH_OPERATIONS] = [8, 10];
-/** The value if the operations were not requested. */
+/** The value of `authorizedOperations` if the broker does not report them. */
 const NOT_TOLD = -(2 ** 31);
 
 /** The bits of `authorizedOperations` for the cluster; undefined if the user may not see them. */
@@ -268,7 +265,7 @@ export async function clusterOperations(cluster: Cluster): Promise<number | "uns
   return response.number("errorCode", 0) || bits === NOT_TOLD ? undefined : bits;
 }
 
-/** Bits of `authorizedOperations`. */
+/** The bit of the Describe permission in `authorizedOperations`. */
 export const DESCRIBE = 1 << 8;
 const DESCRIBE_CONFIGS = 1 << 10;
 const READ = 1 << 3;
@@ -281,7 +278,7 @@ export const findDeniedConfigs = (cluster: Cluster, names: readonly string[]): P
 export const findUnreadable = (cluster: Cluster, names: readonly string[]): Promise<ReadonlySet<string>> =>
   findDenied(cluster, names, READ);
 
-/** Unlike a denied request, this question is not logged. */
+/** Finds the topics for which the user lacks a permission. A broker logs a denied request, but not this question. */
 async function findDenied(cluster: Cluster, names: readonly string[], operation: number): Promise<ReadonlySet<string>> {
   const denied = new Set<string>();
   const take = (topic: Fields) => {

@@ -8,13 +8,16 @@ import type { Fields } from "./protocol/schema";
 export const LATEST = -1n;
 export const EARLIEST = -2n;
 
-/** 0: up to the high watermark · 1: up to the last stable offset, before the first open transaction */
+/**
+ * How far a request sees. With 0, that is the high watermark. With 1, it is the last stable offset, where the first
+ * open transaction begins.
+ */
 export type Isolation = 0 | 1;
 
-/** The first version that reports the last stable offset (Kafka 0.11). Before, it equals the high watermark. */
+/** The first version of ListOffsets that reports the last stable offset (Kafka 0.11). */
 const WITH_ISOLATION = 2;
 
-/** Numbers of partitions by topic. */
+/** The indexes of partitions, by topic. */
 export type Named = ReadonlyMap<string, readonly number[]>;
 
 interface OffsetsQuery {
@@ -24,13 +27,14 @@ interface OffsetsQuery {
   readonly timeoutMs?: number;
 }
 
-/** Receives the answer for one partition: its offset, or Kafka's error code (0: none), and the record's time or -1. */
+/** Receives the result for one partition: its offset, Kafka's error code or 0, and the record's time or -1. */
 type Take = (partition: number, offset: bigint, error: number, timestamp: bigint) => void;
 
 /**
  * Asks a leader for offsets by time, in one request.
- * @param timestamp LATEST, EARLIEST, or milliseconds since 1970: the first record from then on
- * @param createTake returns for each topic the function that receives its partitions, of which there may be 100,000
+ * @param timestamp `LATEST`, `EARLIEST`, or a time in milliseconds since 1970, which finds the first record from then
+ * on.
+ * @param createTake Returns for each topic the function that receives its partitions, of which there may be 100,000.
  */
 export async function askOffsets(
   cluster: Cluster,
@@ -71,17 +75,17 @@ export type OffsetResult =
   | { readonly offset?: undefined; readonly error: number };
 
 export interface Offsets {
-  /** by topic and partition; missing ones were not answered */
+  /** The results by topic and partition. A partition is missing if no leader has responded for it. */
   readonly found: ReadonlyMap<string, ReadonlyMap<number, OffsetResult>>;
-  /** failures by broker */
+  /** The failures of leaders, by broker ID. */
   readonly failures: ReadonlyMap<number, Failure>;
 }
 
 type TopicPartitions = Pick<Topic, "name"> & { readonly partitions: readonly Pick<Partition, "index" | "leader">[] };
 
 /**
- * The offsets of partitions by time, with one request to each leader. Partitions without a leader are left out.
- * @param timestamp as in `askOffsets`
+ * Fetches the offsets of partitions by time, with one request to each leader. Partitions without a leader are left out.
+ * `timestamp` has the same meaning as in `askOffsets`.
  */
 export async function listOffsets(
   cluster: Cluster,
@@ -105,7 +109,10 @@ export async function listOffsets(
   return { found, failures };
 }
 
-/** Asks ListOffsets for the first offset on the broker's own disk. Older brokers take it for a time before all records. */
+/**
+ * The timestamp that asks for the first offset on the broker's own disk. Older brokers take it for a time before all
+ * records.
+ */
 const EARLIEST_LOCAL = -4n;
 
 /** The first offset that can be read without tiered storage; undefined if the leader does not report it. */
@@ -139,18 +146,18 @@ export class ByLeader {
   }
 }
 
-/** The first offset and the end of a partition's log; absent if unknown. */
+/** The first offset and the end of a partition's log. Each is absent if it is unknown. */
 export interface Extent {
   readonly start?: bigint;
-  /** the high watermark: one more than the last offset that all replicas in sync have */
+  /** The high watermark, which is one more than the last offset that all in-sync replicas have. */
   readonly end?: bigint;
-  /** Kafka's error code, if an offset is missing because of it */
+  /** Kafka's error code, if an offset is missing because of it. */
   readonly error?: number;
 }
 
 export interface Extents {
   extent(topic: string, partition: number): Extent;
-  /** failures by broker */
+  /** The failures of leaders, by broker ID. */
   readonly failures: Offsets["failures"];
 }
 
@@ -181,8 +188,8 @@ export const partitionText = ({ topic, partition }: PartitionName) =>
   text("Partition {0} of the topic {1}", partition, topic);
 
 /**
- * The largest possible number of records: compaction and transaction markers leave gaps between offsets. undefined if
- * one of the extents is not known.
+ * Returns the largest possible number of records, or undefined if an extent is unknown. There may be fewer, since
+ * compaction and transaction markers leave gaps between offsets.
  */
 export function maxRecordCount(extents: readonly Extent[]): bigint | undefined {
   let sum = 0n;

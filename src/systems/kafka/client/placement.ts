@@ -11,11 +11,14 @@ export const PLACEMENT = "confluent.placement.constraints";
 /** The replicas of each partition that copy the leader without joining the ISR. */
 export interface Observers {
   readonly count: number;
-  /** true: one joins the ISR when too few replicas are in sync */
+  /** Whether an observer joins the ISR when too few replicas are in sync. */
   readonly arePromoted: boolean;
 }
 
-/** Reads `{"version":2,"replicas":[…],"observers":[{"count":2,…}]}`. Undefined without observers. */
+/**
+ * Parses a placement such as `{"version":2,"replicas":[…],"observers":[{"count":2,…}]}`. Returns undefined if it has no
+ * observers.
+ */
 export function parseObservers(config: readonly ConfigEntry[]): Observers | undefined {
   const setting = config.find(({ name }) => name === PLACEMENT)?.value;
   if (!setting) return undefined;

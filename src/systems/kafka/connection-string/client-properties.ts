@@ -50,7 +50,7 @@ function readTls(found: ConnectionBuilder, properties: Options, from: string, to
   for (const field of isPem("keystore") ? ["cert", "key"] : ["keyStore"])
     found.set(to + field, take("keystore.location"));
   const ca = take("ca.location");
-  // librdkafka's word for the system's store, which is trusted by default
+  // "probe" is librdkafka's word for the system's store, which is trusted by default.
   if (ca !== "probe") found.set(`${to}ca`, ca);
   found.set(`${to}cert`, take("certificate.location")).set(`${to}key`, take("key.location"));
   found.secret(`${to}trustStorePassword`, take("truststore.password"));

@@ -68,7 +68,7 @@ function fromCommandLine(input: string): ConnectionBuilder | undefined {
     : found;
 }
 
-/** The Kafka endpoint of Azure Event Hubs takes the whole string as the password. */
+/** Parses a connection string of Azure Event Hubs, whose Kafka endpoint takes the whole string as the password. */
 function fromEventHubs(input: string): ConnectionBuilder | undefined {
   if (!/^(Endpoint|SharedAccess\w+|EntityPath)=/i.test(input)) return undefined;
   const endpoint = parseLooseUrl(new Options(assignments(input.split(";"))).peek("Endpoint") ?? "");

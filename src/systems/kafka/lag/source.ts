@@ -191,6 +191,7 @@ class Sampler {
     return {
       takenAt,
       groups: denied.length ? [...groups, ...denied].sort((one, other) => compareNames(one.id, other.id)) : groups,
+      // Without Describe for the cluster, a user sees only the groups that they may describe, and no sign of more.
       missing: missingParts(cluster, listed, topics, (operations & DESCRIBE) !== 0),
     };
   }

@@ -4,11 +4,11 @@ import { isUniqueToken } from "../../conventions/plain-lock";
 /** A value, which may identify a holder. Only a digest is kept, since the key may turn out to be a cache entry. */
 export interface Token {
   readonly digest: number;
-  /** False for a value such as `1`, which several workers may write. */
+  /** Whether the value belongs to one worker, unlike a value such as `1`, which several may write. */
   readonly isUnique: boolean;
-  /** True for a value that a person could type, as a one-time code is. */
+  /** Whether a person could type the value, like a one-time code. */
   readonly isCode: boolean;
-  /** Set if the library names the worker, as Redisson does. */
+  /** The worker's thread, if the library names it, as Redisson does. */
   readonly thread?: { readonly digest: number; readonly number: number };
 }
 

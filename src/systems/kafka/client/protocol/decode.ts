@@ -26,11 +26,11 @@ export function decode(type: Type, bytes: Uint8Array, layout: Layout): Struct {
 
 /** Selects a list of a large message whose items are processed while it is being read. */
 export interface Pieces {
-  /** the name of a top-level field */
+  /** The name of the list, which must be a top-level field. */
   readonly list: string;
   /**
-   * the name of a list within the items, at any depth, that is read as `Columns`; its items must contain only plain
-   * values
+   * The name of a list within the items, at any depth, that is read as `Columns`. Its own items must contain only plain
+   * values.
    */
   readonly columns?: string;
   readonly cache?: ItemCache;
@@ -78,8 +78,8 @@ function withCache(
 }
 
 /**
- * Like `decode`, but passes on the items of one list one by one, without keeping them. It yields to the event loop in
- * between. Rejects with the reason of `signal` as soon as it is aborted.
+ * Reads a message like `decode`, but passes on the items of one list one by one, without keeping them. It yields to the
+ * event loop in between, and rejects there if `signal` is aborted.
  */
 export async function decodeInPieces(
   type: Type,
@@ -113,7 +113,7 @@ export async function decodeInPieces(
 type ReadValue = (reader: ByteReader) => Value;
 
 interface ReadLayout extends Layout {
-  /** the name of the lists that are read as columns */
+  /** The name of the lists that are read as columns. */
   readonly columns?: string;
 }
 
@@ -223,7 +223,7 @@ function readLength(reader: ByteReader, { flexible }: Layout, size: 2 | 4): numb
   return size === 2 ? reader.int16() : reader.int32();
 }
 
-/** Servers send null for more fields than documented, so null is always accepted. */
+/** Accepts null for a nullable type and for records. Throws a `MalformedError` for any other type. */
 function readNull(type: Type): null {
   if (type.nullable || type.is === "records") return null;
   throw new MalformedError(`null where a value of type ${type.is} belongs`);
@@ -268,7 +268,7 @@ export class ByteReader {
     return this.view.getBigInt64(this.take(8));
   }
 
-  /** An unsigned number of up to 32 bits in seven-bit groups. */
+  /** Reads an unsigned number of up to 32 bits, in groups of seven bits. */
   unsignedVarint(): number {
     const first = this.bytes[this.position] ?? 0x80;
     if (first < 0x80) {
@@ -284,13 +284,13 @@ export class ByteReader {
     return this.fail("a number is too long");
   }
 
-  /** A signed number of up to 32 bits, zigzag. */
+  /** Reads a signed number of up to 32 bits in zigzag encoding. */
   varint(): number {
     const value = this.unsignedVarint();
     return (value >>> 1) ^ -(value & 1);
   }
 
-  /** A signed number of up to 64 bits, zigzag. */
+  /** Reads a signed number of up to 64 bits in zigzag encoding. */
   varlong(): bigint {
     let value = 0n;
     for (let shift = 0n; shift < 70n; shift += 7n) {

@@ -29,7 +29,9 @@ export const ErrorCode = {
   offsetNotAvailable: 78,
 } as const;
 
-/** `NOT_LEADER_OR_FOLLOWER`; the number itself if a newer server sends an unknown one. */
+/**
+ * The name of an error code, such as `NOT_LEADER_OR_FOLLOWER`. An unknown code of a newer server is given as a number.
+ */
 export const errorName = (code: number): string =>
   code === -1 ? "UNKNOWN_SERVER_ERROR" : (names[code] ?? `error ${code}`);
 
@@ -46,7 +48,7 @@ export const KINDS_OF_ERRORS: readonly (readonly [FailureCode, readonly number[]
 export const classifyError = (code: number, kinds = KINDS_OF_ERRORS): FailureCode =>
   kinds.find(([, codes]) => codes.includes(code))?.[0] ?? "unknown";
 
-/** Explains an error code in an answer. `what` names the subject: "The topic orders". */
+/** Explains an error code in a response. `what` names the subject, such as "The topic orders". */
 export function responseFailure(errorCode: number, what: Text, message?: string): Failure {
   const code = classifyError(errorCode);
   const why = verbatim(message ? `${errorName(errorCode)}: ${message}` : errorName(errorCode));
@@ -80,7 +82,7 @@ export function responseFailure(errorCode: number, what: Text, message?: string)
 
 export const CHECK_BROKERS = text("Check that “brokers” points to Kafka, and that no proxy is intercepting requests.");
 
-/** The answer is not one of Kafka's protocol. */
+/** Explains a response that does not follow Kafka's protocol. */
 export function protocolFailure(server: Text | string, cause: Error): Failure {
   const what = text("{0} sent an invalid Kafka response.", server);
   return new Failure({ code: "protocol", what, why: serverWords(cause.message), fix: CHECK_BROKERS, cause });
@@ -98,12 +100,12 @@ export class ResponseError extends Error {
   }
 }
 
-/** The length before a message is impossible for Kafka. */
+/** The length prefix of a message is impossible for Kafka, or exceeds our limit. */
 export class FrameError extends Error {
   constructor(
     readonly length: number,
     readonly largest: number,
-    /** the beginning of what was received instead */
+    /** The first bytes that were received, which may reveal another protocol. */
     readonly head: Uint8Array,
   ) {
     super(`a message of ${length} bytes`);
@@ -112,7 +114,7 @@ export class FrameError extends Error {
 }
 
 export class SocketClosedError extends Error {
-  /** @param established false: the connection ended before it was open, or in the TLS handshake */
+  /** @param established False if the connection ended before it was open, or during the TLS handshake. */
   constructor(readonly established: boolean) {
     super("the connection was closed");
     this.name = "SocketClosedError";
@@ -132,7 +134,7 @@ export class ExpiredTokenError extends LoginError {}
 
 /** The listener does not offer the requested SASL mechanism. */
 export class MechanismError extends LoginError {
-  /** @param offered empty if the listener does not use SASL */
+  /** @param offered The listener's mechanisms. It has none if it does not use SASL. */
   constructor(
     readonly requested: string,
     readonly offered: readonly string[],

@@ -23,23 +23,23 @@ const PRIMITIVES = [
   "records",
 ] as const;
 export type Primitive = (typeof PRIMITIVES)[number];
-/** types of fixed length */
+/** The types of fixed length. */
 export type Plain = Exclude<Primitive, "string" | "bytes" | "records">;
 
 export interface FieldType {
   readonly name: string;
   readonly type: Type;
-  /** only for optional fields, which follow all others */
+  /** The number of a tagged field. Such fields are optional, and follow all others. */
   readonly tag?: number;
-  /** the first and the last version with this field */
+  /** The first version that has this field. `to` is the last. */
   readonly from: number;
   readonly to: number;
 }
 
-/** The fields of a message in one version. */
+/** The version of a message, which decides its fields and their encoding. */
 export interface Layout {
   readonly version: number;
-  /** true: compact lengths, and tagged fields after every structure (KIP-482) */
+  /** Whether lengths are compact, and tagged fields follow every structure (KIP-482). */
   readonly flexible: boolean;
 }
 
@@ -121,7 +121,7 @@ export interface Api {
   readonly key: number;
   readonly lowest: number;
   readonly highest: number;
-  /** the first flexible version */
+  /** The first version with a flexible layout. */
   readonly flexible: number;
   readonly request: Type;
   readonly response: Type;
@@ -145,8 +145,8 @@ export interface VersionRange {
 }
 
 /**
- * The highest version that both sides support; undefined if there is none.
- * @param minVersion the lowest version that can be used
+ * Returns the highest version that both sides support, or undefined if there is none.
+ * @param minVersion The lowest version that the caller can use.
  */
 export function commonVersion(
   { lowest, highest }: Api,
@@ -158,7 +158,7 @@ export function commonVersion(
   return version >= Math.max(lowest, server.minVersion, minVersion) ? version : undefined;
 }
 
-/** The values of a message. int64 is a bigint, a UUID is base64 text, bytes and records are bytes. */
+/** A value in a message. An int64 is a bigint, a UUID is base64url text, and records are bytes. */
 export type Value = boolean | number | bigint | string | Uint8Array | null | readonly Value[] | Struct | Columns;
 
 export interface Struct {
@@ -175,13 +175,13 @@ export class MalformedError extends Error {
 
 /** A list of structures, stored field by field. For 100,000 items, this needs a fraction of the time and memory. */
 export class Columns {
-  /** @param columns for each field, the values of all items in order */
+  /** @param columns The values of all items in order, by the name of their field. */
   constructor(
     readonly length: number,
     private readonly columns: ReadonlyMap<string, readonly Value[]>,
   ) {}
 
-  /** @param fallback used if the version of the message does not have the field */
+  /** @param fallback The value of each item if this version of the message does not have the field. */
   numbers(name: string, fallback?: number): readonly number[] {
     if (fallback !== undefined && !this.columns.has(name)) return new Array<number>(this.length).fill(fallback);
     return this.of(name, (value) => typeof value === "number");
@@ -191,7 +191,7 @@ export class Columns {
     return this.of(name, (value) => value === null || typeof value === "string");
   }
 
-  /** @param fallback used if the version of the message does not have the field */
+  /** @param fallback The value of each item if this version of the message does not have the field. */
   bigints(name: string, fallback?: bigint): readonly bigint[] {
     if (fallback !== undefined && !this.columns.has(name)) return new Array<bigint>(this.length).fill(fallback);
     return this.of(name, (value) => typeof value === "bigint");
@@ -231,7 +231,7 @@ export class Fields {
     return this.optionalString(name) ?? this.missing(name);
   }
 
-  /** undefined if the value is null, or if the version does not have the field */
+  /** Returns undefined if the value is null, or if this version does not have the field. */
   optionalString(name: string): string | undefined {
     const value = this.struct[name] ?? undefined;
     return value === undefined || typeof value === "string" ? value : this.missing(name);
@@ -242,7 +242,7 @@ export class Fields {
     return value instanceof Uint8Array ? value : this.missing(name);
   }
 
-  /** empty if the value is null, or if the version does not have the field */
+  /** Returns an empty list if the value is null, or if this version does not have the field. */
   list(name: string): readonly Fields[] {
     return this.values(name).map((value) => (isStruct(value) ? new Fields(value) : this.missing(name)));
   }
@@ -261,7 +261,7 @@ export class Fields {
     return isStruct(value) ? new Fields(value) : this.missing(name);
   }
 
-  /** for a list that was read as columns */
+  /** Returns the list that `Pieces.columns` has named. */
   columns(name: string): Columns {
     const value = this.struct[name];
     return value instanceof Columns ? value : this.missing(name);

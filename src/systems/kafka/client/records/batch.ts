@@ -9,7 +9,7 @@ import { ByteReader } from "../protocol/decode";
 import { MalformedError } from "../protocol/schema";
 import { type LogRecord, RecordCursor } from "./record-cursor";
 
-/** By the numbers that a batch uses for them. */
+/** The compression codecs. The index of each is its number in a batch's attributes. */
 const CODECS = ["none", "gzip", "snappy", "lz4", "zstd"] as const;
 export type Codec = (typeof CODECS)[number];
 
@@ -18,34 +18,34 @@ export interface RecordBatch {
   readonly firstOffset: bigint;
   readonly lastOffset: bigint;
   readonly lastOffsetDelta: number;
-  /** bytes in the log */
+  /** The number of bytes that the batch takes in the log. */
   readonly size: number;
-  /** undefined if the codec is unknown */
+  /** The compression codec. It is undefined if it is unknown, or if the batch is corrupt or outdated. */
   readonly codec: Codec | undefined;
-  /** milliseconds since 1970, to which the times of the records are relative */
+  /** The time to which those of the records are relative, in milliseconds since 1970. */
   readonly baseTimestamp: bigint;
-  /** the latest time of the records */
+  /** The latest time of any record in the batch. */
   readonly maxTimestamp: bigint;
   /**
-   * the time at which the broker wrote the batch, if that is the time of all records; absent if each record has the
-   * producer's time
+   * When the broker wrote the batch, if that is the time of all its records. It is absent if each record has the
+   * producer's time.
    */
   readonly appendTime?: bigint;
-  /** part of a transaction */
+  /** Whether the batch is part of a transaction. */
   readonly transactional: boolean;
-  /** contains only a transaction marker */
+  /** Whether the batch contains a marker, such as the end of a transaction, instead of data. */
   readonly control: boolean;
   readonly producerId: bigint;
   readonly leaderEpoch: number;
   readonly count: number;
   readonly packed: Uint8Array;
-  /** a message in the format before Kafka 0.11, of which only the offset is read */
+  /** Whether this is a message in the format before Kafka 0.11, of which only the offset is read. */
   readonly outdated: boolean;
-  /** true: the checksum does not match, so neither the records nor the other members can be trusted */
+  /** Whether the checksum does not match. Neither the records nor the other members can then be trusted. */
   readonly isCorrupt: boolean;
 }
 
-/** The positions in a batch. Its length counts from `leaderEpoch`, and its checksum from `attributes`. */
+/** The byte positions of a batch's fields. Its length counts from `leaderEpoch`, and its checksum from `attributes`. */
 const AT = {
   length: 8,
   leaderEpoch: 12,
@@ -64,14 +64,17 @@ export const BATCH_POSITIONS = AT;
 
 export interface BatchList {
   readonly batches: readonly RecordBatch[];
-  /** the offset at which to continue; undefined if the bytes have no batch */
+  /** The offset at which to continue. It is undefined if the bytes have no complete batch. */
   readonly next: bigint | undefined;
 }
 
 /** Reads the headers of all complete batches. A truncated batch at the end is left out. */
 export const readBatches = (bytes: Uint8Array): readonly RecordBatch[] => readBatchesBefore(bytes).batches;
 
-/** Like `readBatches`, but does not verify those from an offset on. A request can only be limited in bytes. */
+/**
+ * Reads the headers of the complete batches that begin before an offset. A request can be limited only in bytes, so
+ * this saves verifying the unwanted rest.
+ */
 export function readBatchesBefore(bytes: Uint8Array, before?: bigint): BatchList {
   const view = toDataView(bytes);
   const batches: RecordBatch[] = [];
@@ -108,7 +111,10 @@ function readBatch(view: DataView, at: number, size: number): RecordBatch {
   return batch;
 }
 
-/** Reads its members from the response. A producer that sends each record alone writes millions of batches. */
+/**
+ * A batch that reads its members from the response on access. A producer that sends each record alone writes millions
+ * of batches.
+ */
 class StoredBatch implements RecordBatch {
   readonly outdated = false;
   readonly isCorrupt = false;
@@ -195,7 +201,7 @@ const unreadable = (offset: bigint, size: number): RecordBatch => ({
   isCorrupt: false,
 });
 
-/** largest batch in bytes after decompression */
+/** The maximum size of a batch after decompression. */
 export const MAX_UNCOMPRESSED_BYTES = 128 * 1024 * 1024;
 /** The smallest possible record: length, attributes, two deltas, two lengths, and the number of headers. */
 const MIN_RECORD_BYTES = 7;
@@ -214,10 +220,13 @@ export async function readRecords(batch: RecordBatch, largest = MAX_UNCOMPRESSED
   return records;
 }
 
-/** compressed size from which on decompression in the thread pool is worth it */
+/** The compressed size in bytes above which decompression in the thread pool is worthwhile. */
 const LARGE = 64 * 1024;
 
-/** The records of a batch as one buffer, for `RecordCursor`. Only asynchronous for large gzip. Fails as `readRecords` does. */
+/**
+ * Returns the records of a batch as one buffer, for `RecordCursor`. Only a large gzip batch gives a promise. It fails
+ * as `readRecords` does.
+ */
 export function decompressedRecords(batch: RecordBatch, limits: Limits): Uint8Array | Promise<Uint8Array> {
   const { codec, packed, count } = batch;
   if (!codec) throw new MalformedError("a codec that is not known");

@@ -27,9 +27,9 @@ export interface RecordEntry {
   readonly outcome: Outcome;
   readonly codec: Codec;
   readonly leaderEpoch: number;
-  /** -1: the producer is neither transactional nor idempotent */
+  /** The producer's ID, or -1 if the producer is neither transactional nor idempotent. */
   readonly producerId: bigint;
-  /** true: the record is part of a transaction, whatever its outcome */
+  /** Whether the record is part of a transaction, whatever its outcome. */
   readonly transactional?: boolean;
 }
 
@@ -50,19 +50,21 @@ export interface UnreadableEntry {
 }
 
 export interface Piece {
-  /** sorted by offset */
+  /** The entries, sorted by offset. */
   readonly entries: readonly Entry[];
-  /** the offset after the last entry */
+  /** The offset at which the next read continues. */
   readonly next: bigint;
   readonly bytes: number;
-  /** the entries before `from` that its batch has too */
+  /** The entries before the requested offset that came in the same batch. */
   readonly earlier?: readonly Entry[];
-  /** average bytes per offset */
+  /** The average number of bytes per offset. */
   readonly density?: number;
 }
 
 export interface LogReader {
-  /** Entries with `from` ≤ offset < `to`, about `bytes` of them; undefined if `from` is outside of the log. */
+  /**
+   * Reads about `bytes` of the entries with `from` ≤ offset < `to`. Returns undefined if `from` is outside of the log.
+   */
   read(from: bigint, to: bigint, bytes: number): Promise<Piece | undefined>;
   /** The first offset that can be read without tiered storage. */
   localStart?(): Promise<bigint | undefined>;
@@ -92,7 +94,7 @@ export class PartitionLog implements LogReader {
     return fetchLocalStart(this.cluster, this.leader, this.name);
   }
 
-  /** undefined if `offset` is outside of the log */
+  /** Fetches the stored batches from an offset on. Returns undefined if that is outside of the log. */
   async fetch(offset: bigint, bytes: number, isolation: 0 | 1): Promise<Fetched | undefined> {
     const what = partitionText(this.name);
     const wanted = [{ ...this.name, offset }];
@@ -199,14 +201,14 @@ const unsupported = ({ outdated }: RecordBatch): Failure =>
   });
 
 /**
- * The outcome of a batch. `unstable`: at or after the last stable offset, so consumers that read only committed
- * records do not get it yet, whether or not it belongs to the open transaction.
+ * The outcome of a batch's transaction. An `unstable` batch is at or after the last stable offset. Consumers that read
+ * only committed records do not get it yet, whether or not it belongs to the open transaction.
  */
 export type Outcome = "plain" | "committed" | "aborted" | "unstable";
 
 /**
- * Finds aborted transactions among the batches of one answer, which must be passed in order. All batches of a producer
- * belong to its transaction, from the first offset to the marker.
+ * Finds aborted transactions among the batches of one response, which must be passed in order. All batches of a
+ * producer belong to its transaction, from the first offset to the marker.
  */
 export class Transactions {
   private readonly pending: AbortedTransaction[];
@@ -232,7 +234,7 @@ export class Transactions {
   }
 }
 
-/** Brokers write the markers themselves, and do not compress them. */
+/** Whether a control batch aborts its transaction. Brokers write the markers themselves, and do not compress them. */
 function isAbortMarker(batch: RecordBatch): boolean {
   try {
     const bytes = batch.codec === "none" && batch.count > 0 && batch.packed;

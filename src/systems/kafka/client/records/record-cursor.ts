@@ -3,11 +3,11 @@ import { MalformedError } from "../protocol/schema";
 
 export interface LogRecord {
   readonly offset: bigint;
-  /** milliseconds since 1970; -1 if there is none */
+  /** The record's time in milliseconds since 1970, or -1 if it has none. */
   readonly timestamp: bigint;
   readonly timestampType: "CreateTime" | "LogAppendTime";
   readonly key: Uint8Array | null;
-  /** null: a tombstone, which marks the key as deleted */
+  /** The value, or null for a tombstone, which marks the key as deleted. */
   readonly value: Uint8Array | null;
   readonly headers: readonly Header[];
 }
@@ -32,14 +32,17 @@ export class RecordCursor {
   bytes: Uint8Array = Buffer.alloc(0);
   start = 0;
   end = 0;
-  /** relative to the batch's first offset */
+  /** The record's offset relative to the first offset of its batch. */
   offsetDelta = 0;
   keyAt = 0;
   keyLength = 0;
   valueAt = 0;
   valueLength = 0;
   headerCount = 0;
-  /** true: a header begins like one that names a schema, such as `__value_schema_id` or `apicurio.value.globalId` */
+  /**
+   * Whether a header's name begins like one that names a schema, such as `__value_schema_id` or
+   * `apicurio.value.globalId`.
+   */
   mayNameSchema = false;
   private timeAt = 0;
   private timeEnd = 0;
@@ -57,7 +60,10 @@ export class RecordCursor {
     return this;
   }
 
-  /** Like `locate`, but faster, for an intact record whose lengths and offset take up to two bytes each. */
+  /**
+   * The fast path of `locate`, for an intact record whose lengths and offset take up to two bytes each. Returns false
+   * for any other.
+   */
   private locateShort(bytes: Uint8Array, start: number): boolean {
     const length = peekShortVarint(bytes, start);
     let at = start + (length & 3);
@@ -104,7 +110,7 @@ export class RecordCursor {
     this.headerCount = this.readLength();
   }
 
-  /** Whether a header's value that is not empty passes the test. */
+  /** Whether the value of any header passes the test. Empty values are skipped. */
   someHeader(test: (start: number, end: number) => boolean): boolean {
     this.at = this.headersAt;
     for (let left = this.headerCount; left > 0; left--) {
@@ -125,8 +131,8 @@ export class RecordCursor {
   }
 
   /**
-   * The record, whose parts are views of `memory`.
-   * @param base what is added to a position in `bytes` to get that in `memory`
+   * Builds the record, whose parts are views of `memory`.
+   * @param base The number that is added to a position in `bytes` to get that in `memory`.
    */
   toRecord(batch: RecordBase, memory = this.bytes, base = 0): LogRecord {
     return {
@@ -176,7 +182,7 @@ export class RecordCursor {
     return length;
   }
 
-  /** Zigzag, in groups of seven bits. */
+  /** Reads a signed number of up to 32 bits in zigzag encoding. */
   private readVarint(): number {
     let value = 0;
     for (let shift = 0; shift < 35; shift += 7) {
@@ -188,7 +194,9 @@ export class RecordCursor {
   }
 }
 
-/** A zigzag number times four, plus its size in bytes. 0 if it has more than two, or is cut off. */
+/**
+ * Returns a zigzag number times four, plus its size in bytes. Returns 0 if it has more than two bytes, or is cut off.
+ */
 function peekShortVarint(bytes: Uint8Array, at: number): number {
   let value = bytes[at] as number;
   let size = 1;
