@@ -7,6 +7,9 @@ const [LINE_END, RETURN, DOLLAR, STAR, PLUS, MINUS, ZERO, COLON] = [0x0a, 0x0d, 
 const KEY = Buffer.alloc(0);
 /** digits of a length; longer ones are not of this protocol */
 const MAX_DIGITS = 10;
+const ESTIMATE_MARGIN = 1.1;
+/** One large reply among many small ones must not reserve more than this. */
+const MAX_ESTIMATE_BYTES = 6 * 1024 * 1024;
 
 /**
  * One command for each of many keys, without an object for each. The client library takes several times as long to send
@@ -71,7 +74,7 @@ export class KeyPipeline {
   push(chunk: Buffer): ByteList | undefined {
     const { replies, keys } = this;
     if (this.used + chunk.length > replies.bytes.length) {
-      const larger = Buffer.allocUnsafe((this.used + chunk.length) * 2);
+      const larger = Buffer.allocUnsafe(Math.max(2 * (this.used + chunk.length), this.estimateBytes()));
       replies.bytes.copy(larger, 0, 0, this.used);
       replies.bytes = larger;
     }
@@ -80,6 +83,14 @@ export class KeyPipeline {
     if (this.used > this.at) throw unexpected("nothing more");
     replies.bytes = replies.bytes.subarray(0, this.used);
     return replies;
+  }
+
+  /** The likely size of all replies, from those that have arrived. Mere doubling would copy each byte once more. */
+  private estimateBytes(): number {
+    const { at, replies, keys } = this;
+    return (
+      replies.length && Math.min(Math.ceil((ESTIMATE_MARGIN * at * keys.length) / replies.length), MAX_ESTIMATE_BYTES)
+    );
   }
 
   /** Reads a reply, or the next element of an array. False if it has not arrived completely. */
