@@ -3,10 +3,11 @@
 import { isVariable } from "../connections/url-login";
 import { type Address, formatAddress, root } from "../core/address";
 import type { FoundConnection } from "../core/contract/found-connection";
+import { percentDecoded } from "../core/names/percent-decoded";
 import { findAddressRules, parseConnectionString } from "../systems/connection-strings";
 import { findSystem, systems } from "../systems/index";
 import type { AddressRules } from "../systems/kit/connection-string/address-rules";
-import { type LooseUrl, parseLooseUrl, percentDecoded } from "../systems/kit/connection-string/loose-url";
+import { type LooseUrl, parseLooseUrl } from "../systems/kit/connection-string/loose-url";
 import { formatHostPort } from "../systems/kit/fields";
 import { UsageError } from "./usage-error";
 

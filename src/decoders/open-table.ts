@@ -12,6 +12,7 @@ import {
 } from "./file-kind";
 import { type Compression, isCompression } from "./format-names";
 import { type ByteSource, bytesSource, type Table, type TextOptions } from "./table";
+import { type FindSharedText, findMissingLayout } from "./tables/text/shared-options";
 import { isTextFormat, parseStep } from "./text-options";
 
 type Open = (source: ByteSource, signal: AbortSignal, options: TextOptions, name: string) => Promise<Table>;
@@ -63,6 +64,20 @@ export async function openTable(
   const [encoding] = inner;
   const source = format.fromEnd && file.size === Number.POSITIVE_INFINITY ? await whole(file, signal) : file;
   return open(source, signal, { ...options, ...step?.options, ...(encoding && { encoding }) }, name);
+}
+
+/** Like `openTable`, for a file that may lack the header or the decimal mark that the first file of its directory has. */
+export async function openPartFile(
+  file: ByteSource,
+  name: string,
+  signal: AbortSignal,
+  as: readonly string[],
+  options: TextOptions,
+  findShared: FindSharedText,
+): Promise<Table> {
+  const alone = await openTable(file, name, signal, as, options);
+  const detected = await findMissingLayout(alone, findShared);
+  return detected ? openTable(file, name, signal, as, { ...options, detected }) : alone;
 }
 
 async function whole(file: ByteSource, signal: AbortSignal): Promise<ByteSource> {

@@ -131,9 +131,12 @@ export interface StoredField {
   readonly fields: readonly StoredField[];
 }
 
+/** The cells of a row, with `undefined` for a column that the row lacks. */
+export type Row = readonly (Decoded | undefined)[];
+
 export interface Rows {
   /** for each row a value for each column that was asked for; `undefined` where the row lacks it */
-  readonly rows: readonly (readonly (Decoded | undefined)[])[];
+  readonly rows: readonly Row[];
   /** true: the table ends here */
   readonly end: boolean;
   /**

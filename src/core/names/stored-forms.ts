@@ -15,6 +15,9 @@ export interface Encoding {
   readonly bytes: Buffer;
 }
 
+/** A character of Base64, in the standard or the URL alphabet. */
+export const BASE64_LETTER = /[\w+/-]/;
+
 const UUID_IN_TEXT = /(?<![\da-f])[\da-f]{8}(-?)(?:[\da-f]{4}\1){3}[\da-f]{12}(?![\da-f])/i;
 /** in the order of `listUuidEncodings` */
 const UUID_FORMS = ["uuid-bytes", "uuid-csharp", "uuid-java"] as const;

@@ -1,9 +1,9 @@
 import { type Budget, isDamage, TruncatedError } from "../budget";
 import type { Compression } from "../format-names";
 import { bunzip2 } from "./bzip2";
-import { unlz4 } from "./lz4";
+import { unlz4, unlz4Batch } from "./lz4";
 import { unsnappy } from "./snappy";
-import { gunzip, hasZlibHeader, inflate, inflateRaw, unbrotli } from "./zlib";
+import { gunzip, gunzipInPool, hasZlibHeader, inflate, inflateRaw, unbrotli } from "./zlib";
 import { unzstd } from "./zstd";
 
 /** Every compression that is read, by the name that rules and files call it. */
@@ -21,6 +21,19 @@ const COMPRESSIONS: Readonly<Record<Compression, (bytes: Uint8Array, budget: Bud
 /** Fails with a `DecodeError` where the bytes are damaged, are something else, or give more than the budget allows. */
 export const decompress = (name: Compression, bytes: Uint8Array, budget: Budget): Uint8Array =>
   COMPRESSIONS[name](bytes, budget);
+
+/** Above this compressed size, decompression in the thread pool is worth its overhead. */
+const MAX_INLINE_GZIP_BYTES = 64 * 1024;
+
+/** Decompresses the records of a Kafka batch, and fails as `decompress` does. Only large gzip returns a promise. */
+export function decompressBatch(
+  name: Compression,
+  bytes: Uint8Array,
+  budget: Budget,
+): Uint8Array | Promise<Uint8Array> {
+  if (name === "gzip" && bytes.length > MAX_INLINE_GZIP_BYTES) return gunzipInPool(bytes, budget);
+  return name === "lz4" ? unlz4Batch(bytes, budget) : decompress(name, bytes, budget);
+}
 
 /** Two things bear this name: HTTP and Hadoop's `.deflate` mean zlib's format, ZIP and Avro the bare data. */
 function deflate(bytes: Uint8Array, budget: Budget): Uint8Array {

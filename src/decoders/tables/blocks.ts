@@ -1,9 +1,7 @@
 import { gap } from "../../core/coverage";
 import { TimeSlice, throwIfAborted } from "../../core/deadline";
-import type { Decoded } from "../../core/values/decoded";
 import { DecodeError, endsEarly } from "../budget";
-import type { ByteSource, Rows } from "../table";
-import { rowPage } from "../table";
+import { type ByteSource, type Row, type Rows, rowPage } from "../table";
 import { RowBudget } from "./row-budget";
 
 /** bytes that are asked for at a time, so that many small blocks do not become many small requests */
@@ -54,8 +52,6 @@ export class Window {
     return (await this.read(offset, 1, signal)).length === 0;
   }
 }
-
-export type Row = readonly (Decoded | undefined)[];
 
 /** Some rows that stand together in a file, and where those after them begin. */
 export interface Block {

@@ -8,16 +8,15 @@ import { count, joinSentences, type Text, text, time, verbatim } from "../../cor
 import { DecodeError } from "../budget";
 import type { Batch, PartitionFilter, ScanRequest } from "../column-scan";
 import { openTable } from "../open-table";
-import { type ByteSource, type Column, type Rows, rowPage, type Table, type TextOptions } from "../table";
-import type { Row } from "./blocks";
+import { type ByteSource, type Column, type Row, type Rows, rowPage, type Table, type TextOptions } from "../table";
 import { FileRemarks } from "./directory/file-remarks";
-import { type Files, skipReason } from "./directory/files";
+import { type Files, gapAt, skipReason } from "./directory/files";
 import { FilesAhead } from "./directory/files-ahead";
 import { type Plan, planDirectory } from "./directory/plan";
 import { projectRows } from "./directory/project";
 import { projectRow, projectScan } from "./directory/project-batch";
 import { omitDeletedRows } from "./lake/live-rows";
-import { explainTruncation, gapAt, type Part, Parts, skip } from "./parts";
+import { explainTruncation, type Part, Parts, skip } from "./parts";
 import { RowBudget } from "./row-budget";
 import { openFirstPart } from "./text/shared-options";
 

@@ -1,5 +1,5 @@
 import { getOrCreate } from "../../core/collections/group-by";
-import type { Amount, Gap } from "../../core/contract/coverage";
+import type { Gap } from "../../core/contract/coverage";
 import { gap, mergeGaps } from "../../core/coverage";
 import { TimeSlice } from "../../core/deadline";
 import { count, joinSentences, type Text, text } from "../../core/text";
@@ -12,7 +12,7 @@ import {
   notApplied,
   parsePartitionFolder,
 } from "./directory/conventions";
-import { type FileEntry, type Files, skipReason } from "./directory/files";
+import { type FileEntry, type Files, gapAt, skipReason } from "./directory/files";
 import { joinPath } from "./directory/paths";
 import type { DeletedRows } from "./lake/deleted-rows";
 import type { SinkLog } from "./lake/sink-log";
@@ -36,8 +36,6 @@ export interface Part {
 }
 
 export type PartTest = (part: Part) => Promise<boolean>;
-
-export const gapAt = (path: string, why: Text, amount?: Amount): Gap => gap(text("{0}: {1}", path, why), amount);
 
 /** Marks a whole file or folder as skipped. */
 export function skip(part: Part, why: Text): Part {

@@ -1,8 +1,6 @@
-import { Decimal, type Decoded, Tagged } from "../../core/values/decoded";
+import { estimateMemory } from "../../core/values/estimate-memory";
 import { rowTooLarge } from "../budget";
-import type { Rows } from "../table";
-
-type Row = Rows["rows"][number];
+import type { Row } from "../table";
 
 /** bytes of the rows that are given at once: a row may hold an image, and crafted ones of a few bytes unfold to megabytes */
 const MAX_BYTES = 64 * 1024 * 1024;
@@ -56,16 +54,4 @@ export class ColumnBudget {
       if (left <= 0) this.rows = row + 1;
     }
   }
-}
-
-/** About the bytes of memory that a value takes. */
-export function estimateMemory(value: Decoded | undefined): number {
-  if (typeof value === "string" || value instanceof Uint8Array) return 16 + value.length;
-  if (typeof value !== "object" || value === null) return 8;
-  if (value instanceof Decimal) return 16 + value.digits.length;
-  if (value instanceof Tagged) return 16 + estimateMemory(value.value);
-  let weight = 16;
-  if (value instanceof Map) for (const [key, item] of value) weight += 16 + estimateMemory(key) + estimateMemory(item);
-  else for (const item of value as readonly Decoded[]) weight += estimateMemory(item);
-  return weight;
 }

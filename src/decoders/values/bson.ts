@@ -1,9 +1,9 @@
+import { readDecimal128 } from "../../core/binary/decimal128";
 import { formatUuid } from "../../core/binary/uuid";
 import { Decimal, type Decoded, Tagged } from "../../core/values/decoded";
 import type { Budget } from "../budget";
 import { Reader } from "../reader";
 import { decimalDigits, isoTime } from "../times";
-import { readDecimal128 } from "./decimal128";
 import { type Entries, withEntry } from "./entries";
 
 /** https://bsonspec.org/spec.html */

@@ -1,7 +1,8 @@
 // A server compares stored values. The number of items that it returns would tell an agent whether it has guessed a
 // masked one, so a condition that could meet such a value is not sent.
+
+import { requireAll, requireAny } from "../../core/constraint";
 import type { Constraint } from "../../core/contract/constraint";
-import { requireAll, requireAny } from "../search/constraint";
 import { PARAMETERS_MEMBER } from "./bound-parameters";
 import { MASKED, type Mask, WITHHELD } from "./mask";
 import { maskText } from "./mask-value";

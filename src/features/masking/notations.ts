@@ -1,7 +1,6 @@
 // How a text can hold other text or bytes: every stored form that a search finds, and a few that only readers undo.
 import { isReadable } from "../../core/bytes";
-import { decodePercent, type Form } from "../../core/names/stored-forms";
-import { BASE64_LETTER } from "../search/forms/base64";
+import { BASE64_LETTER, decodePercent, type Form } from "../../core/names/stored-forms";
 import { unescaped } from "../search/words";
 
 /** A notation for single characters, in a text that is otherwise plain. */

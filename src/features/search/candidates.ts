@@ -5,7 +5,7 @@ import type { Candidates, Interval, Spellings } from "../../core/contract/constr
 import { escapePattern } from "../../core/names/matcher";
 import { listIdEncodings, listWholeEncodings, splitAtUuid } from "../../core/names/stored-forms";
 import { DAY_MS } from "../../core/time-units";
-import { isNumber, normalizeNumber } from "./compare-numbers";
+import { isNumber, normalizeNumber } from "../../core/values/compare-numbers";
 import type { TimeOperand } from "./compare-times";
 
 const ALL = [{}];

@@ -1,7 +1,7 @@
 // The order of values that are shown as text, but that their databases do not order like that text or like a number.
 import { parseUuid } from "../../core/binary/uuid";
+import { isNumber } from "../../core/values/compare-numbers";
 import { type Decoded, Tagged } from "../../core/values/decoded";
-import { isNumber } from "./compare-numbers";
 import type { Printed } from "./forms/parse-printed";
 import { readBytes } from "./forms/printed-value";
 import { typeOf, unwrap } from "./unwrap";

@@ -1,8 +1,8 @@
 import type { SearchedItem } from "../../core/contract/search";
 import { halfWidth } from "../../core/input/punctuation";
+import { isNumber } from "../../core/values/compare-numbers";
 import type { Decoded } from "../../core/values/decoded";
 import { type DecimalMark, findDecimalMark, isAmbiguousNumber, toPlainNumber } from "../../core/values/number-format";
-import { isNumber } from "./compare-numbers";
 import type { Field, FieldValues } from "./fields";
 import { isInLayout, withoutLayout, withoutTag } from "./members";
 import { isSerialized, readScalar } from "./serialized-scalar";

@@ -135,3 +135,27 @@ export function anyValue(
     },
   };
 }
+
+/** The result for all rows that share the known fields of `row`. Undefined if it depends on others, or cannot be decided. */
+export async function decideByKnownFields(
+  condition: Condition,
+  isKnown: (field: Field) => boolean,
+  row: SearchedItem,
+): Promise<boolean | undefined> {
+  const { form } = condition;
+  if ("not" in form) {
+    const truth = await decideByKnownFields(form.not, isKnown, row);
+    return truth === undefined ? undefined : !truth;
+  }
+  if ("operands" in form) {
+    let result: boolean | undefined = !form.deciding;
+    for (const operand of form.operands) {
+      const truth = await decideByKnownFields(operand, isKnown, row);
+      if (truth === form.deciding) return truth;
+      if (truth === undefined) result = undefined;
+    }
+    return result;
+  }
+  const truth = isKnown(form.field) ? await condition.holds(row) : undefined;
+  return typeof truth === "boolean" ? truth : undefined;
+}

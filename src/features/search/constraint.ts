@@ -1,4 +1,5 @@
 // Derives from conditions what a server can check.
+import { requireAll, requireAny } from "../../core/constraint";
 import type { Constraint } from "../../core/contract/constraint";
 import { ANY_VALUE } from "./candidates";
 import type { Condition, ValueTest } from "./condition";
@@ -20,13 +21,3 @@ function constrainField({ field, outline }: ValueTest, isNegated: boolean): Cons
   if (!isNegated) return { path, values: candidates ?? ANY_VALUE };
   return candidates && text !== undefined ? { path, except: text } : undefined;
 }
-
-/** An undefined part holds for every item. */
-export function requireAll(parts: readonly (Constraint | undefined)[]): Constraint | undefined {
-  const all = parts.flatMap((part) => (part && "all" in part ? part.all : (part ?? [])));
-  return all.length > 1 ? { all } : all[0];
-}
-
-/** An undefined part holds for every item. */
-export const requireAny = (parts: readonly (Constraint | undefined)[]): Constraint | undefined =>
-  parts.every((part) => part !== undefined) ? { any: parts } : undefined;

@@ -13,7 +13,7 @@ import { isRelativeTime } from "../../core/input/moment";
 import { halfWidth } from "../../core/input/punctuation";
 import { parseTime, readTypedTime, type TimeZone } from "../../core/input/time";
 import { count, type Text, text } from "../../core/text";
-import { isNumber } from "./compare-numbers";
+import { isNumber } from "../../core/values/compare-numbers";
 import { completeTime } from "./compare-times";
 import { equalsByValue, toComparedField } from "./compared-field";
 import { COMPARISONS, equals, exists, hasType } from "./comparison";

@@ -1,19 +1,21 @@
 import { showBeginning, shown } from "../../core/bytes";
-import type {
-  FieldCondition,
-  MatchResult,
-  SearchedItem,
-  SearchFilter,
-  SearchLiteral,
-  SearchQuery,
-  Undecided,
+import { requireAll } from "../../core/constraint";
+import {
+  type FieldCondition,
+  KEY_FACTS,
+  type MatchResult,
+  type SearchedItem,
+  type SearchFilter,
+  type SearchLiteral,
+  type SearchQuery,
+  type Undecided,
 } from "../../core/contract/search";
 import { usesShortcuts } from "../../core/shortcuts";
 import { trackAbsentFields } from "./absent-fields";
 import { equalsByValue, toComparedField } from "./compared-field";
 import { toCondition } from "./comparison";
 import { allOf, type Condition } from "./condition";
-import { requireAll, toConstraint } from "./constraint";
+import { toConstraint } from "./constraint";
 import { compileEquality, type Operand, type ValueFinder } from "./equality";
 import { parseExpression } from "./expression";
 import { type Field, isWholeKey, parseField, undecoded } from "./fields";
@@ -23,7 +25,6 @@ import { compilePrintedFinder, DECODED_BYTES } from "./forms/printed-value";
 import { readShellCall } from "./forms/shell-calls";
 import { compileTextForms, type TextForms } from "./forms/text-forms";
 import { type KeyCondition, keyCondition, keyPatternCondition } from "./key-condition";
-import { addKeyNeeds } from "./key-needs";
 import { isInLayout, withoutLayout } from "./members";
 import { readTested } from "./partial-values";
 import { excludesPartition } from "./partitions";
@@ -102,6 +103,15 @@ export function compileQuery(
   );
   return { filter: trackRemarks(tracked, fields), fields, condition: necessary };
 }
+
+type KeyNeeds = Pick<SearchFilter, "readsKeyFacts" | "readsKeySize" | "readsOnlyKeys">;
+
+/** What a filter needs of a key once it also reads these fields. */
+export const addKeyNeeds = (before: KeyNeeds, fields: readonly Field[]): KeyNeeds => ({
+  readsKeyFacts: before.readsKeyFacts || fields.some(({ name = "" }) => KEY_FACTS.includes(name)),
+  readsKeySize: before.readsKeySize || fields.some(({ name }) => name === "key.size"),
+  readsOnlyKeys: before.readsOnlyKeys && fields.every(({ part }) => part === "key"),
+});
 
 /** Builds `matchesName`; undefined if a name alone cannot meet the conditions. */
 function nameFinder(
@@ -262,7 +272,7 @@ async function findInPart(
  * A condition of `where`. A string is compared like quoted text in an expression, and any other value like a word,
  * except that a number does not equal a code such as "01234".
  */
-export function compileFieldCondition(
+function compileFieldCondition(
   condition: FieldCondition,
   { matchCase = false, timeZone }: SearchQuery,
   resolve: typeof parseField,

@@ -1,11 +1,11 @@
 import { encodeUtf8, shown } from "../../core/bytes";
+import { requireAny } from "../../core/constraint";
 import type { Constraint } from "../../core/contract/constraint";
 import type { SearchedItem, SearchLiteral } from "../../core/contract/search";
 import { globber } from "../../core/names/matcher";
 import { decodedLine } from "../../core/values/decoded-json";
 import { listEqualCandidates } from "./candidates";
 import type { Truth } from "./condition";
-import { requireAny } from "./constraint";
 import { undecoded } from "./fields";
 import { compileEqualForms } from "./forms/equal-forms";
 import { markForm } from "./forms/mark";

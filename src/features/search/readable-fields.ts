@@ -1,4 +1,5 @@
 // Documents and rows as people read them: without the wrappers of Extended JSON, and with a column for each field.
+import type { SearchedItem } from "../../core/contract/search";
 import { Decimal, type Decoded, hasOnlyNames, Tagged } from "../../core/values/decoded";
 import { decodedJson, decodedLine } from "../../core/values/decoded-json";
 import { formatRegex } from "./forms/printed-value";
@@ -116,3 +117,7 @@ export function tabulateFields(values: readonly Decoded[]): FieldTable {
   const header = [...new Set(rows.flatMap((row) => [...row.keys()]))];
   return { header, lines: rows.map((row) => header.map((name) => row.get(name))) };
 }
+
+/** Whether an item is a document or a row of a database, whose value was generated from its fields. */
+export const isDatabaseItem = (item: SearchedItem): boolean =>
+  (item.address ?? item.table) !== undefined && !item.shape && !item.isEntry && !item.classify?.("value");

@@ -1,14 +1,11 @@
 import type { SearchedItem, SearchFilter } from "../../core/contract/search";
 import { text } from "../../core/text";
 import type { Field } from "./fields";
+import { isDatabaseItem } from "./readable-fields";
 import { joinHints } from "./remarks";
 
 /** The number of items whose fields are looked at. */
 const SAMPLES = 20;
-
-/** Whether an item is a document or a row of a database, whose value was generated from its fields. */
-export const isDatabaseItem = (item: SearchedItem): boolean =>
-  (item.address ?? item.table) !== undefined && !item.shape && !item.isEntry && !item.classify?.("value");
 
 const listWholeParts = (fields: readonly Field[]): readonly string[] =>
   fields.flatMap(({ isWhole, part }) => (isWhole && part) || []);

@@ -3,13 +3,11 @@ import { type Text, text, verbatim } from "../../core/text";
 import { classifyValue as classifyBytes } from "../../decoders/classify";
 import { problemText } from "../../decoders/decoding-text";
 import { isCompression } from "../../decoders/format-names";
-import { LOOSE } from "../../decoders/json/layout";
-import { getJsonScanner } from "../../decoders/json/scanner";
+import { isStrictStoredJson } from "../../decoders/json/stored-json";
 import { namedSchema } from "../../decoders/schemas/wire-format";
 import { parseJson } from "../../decoders/values/json";
 import { JSON_FORMAT, type ValueFormat, type ValueFormats } from "../../features/changes/formats";
 import { findDecodedJsonError, isObstacle } from "../../systems/kit/decoded-value";
-import { toStoredJson } from "../../systems/kit/stored-json";
 import { classifyValue, MAX_NEIGHBORS, nameFormat } from "../../systems/kit/usual-format";
 
 const SCALAR: ValueFormat = { kind: "scalar", id: "scalar", title: text("a simple value") };
@@ -39,8 +37,7 @@ function recognizeQuickly(bytes: Uint8Array): ValueFormat | undefined {
   const first = bytes[0] ?? 0;
   const isStructure = first === 0x7b || first === 0x5b;
   if (!isStructure && (first < 0x30 || first > 0x39)) return undefined;
-  // The scanner also accepts NaN and Infinity.
-  if (toStoredJson(bytes) && getJsonScanner()?.states[0] !== LOOSE) return JSON_FORMAT;
+  if (isStrictStoredJson(bytes)) return JSON_FORMAT;
   const content = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString();
   if (!isStructure) return /^\d+$/.test(content) ? SCALAR : undefined;
   try {

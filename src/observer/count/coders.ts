@@ -1,7 +1,7 @@
 // Small numbers for the values of counted columns, which a `Tally` uses as indexes.
 import type { Decoded } from "../../core/values/decoded";
+import { estimateMemory } from "../../core/values/estimate-memory";
 import { type LeafVector, type ListItems, NULL_SLOT, type Values } from "../../decoders/column-scan";
-import { estimateMemory } from "../../decoders/tables/row-budget";
 import { TextMemo } from "../tables/columns/text-memo";
 import { selectItems } from "./select-items";
 

@@ -1,8 +1,7 @@
 import type { SearchFilter, Undecided } from "../../core/contract/search";
 import { TimeSlice } from "../../core/deadline";
 import type { Text } from "../../core/text";
-import type { Table } from "../../decoders/table";
-import type { Row } from "../../decoders/tables/blocks";
+import type { Row, Table } from "../../decoders/table";
 import type { Counter } from "../../features/count/counter";
 import type { Field } from "../../features/search/fields";
 import { compileQuery } from "../../features/search/filter";

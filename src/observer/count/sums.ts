@@ -1,7 +1,7 @@
 import type { Decoded } from "../../core/values/decoded";
+import { estimateMemory } from "../../core/values/estimate-memory";
 import type { DecimalMark } from "../../core/values/number-format";
 import { type ListItems, NULL_SLOT, type Vector } from "../../decoders/column-scan";
-import { estimateMemory } from "../../decoders/tables/row-budget";
 import { Amount } from "../../features/count/amount";
 import type { GroupHandle } from "../../features/count/group-table";
 import type { Groups } from "../../features/count/groups";

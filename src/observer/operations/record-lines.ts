@@ -3,8 +3,8 @@ import { showBeginning, utf8 } from "../../core/bytes";
 import type { PrintRecord, RecordPrinter, StoredRecord } from "../../core/contract/search";
 import type { JsonWriter } from "../../core/json/json-writer";
 import { classifyText, IN_RECORD } from "../../decoders/classify";
+import { toStoredJson } from "../../decoders/json/stored-json";
 import { AROUND, excerpt } from "../../features/search/words";
-import { toStoredJson } from "../../systems/kit/stored-json";
 import type { FrontEnd } from "./call";
 
 /** Where a front end prints all hits as lines of JSON. */

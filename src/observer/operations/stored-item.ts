@@ -2,8 +2,8 @@ import { utf8 } from "../../core/bytes";
 import type { ValueDecoder } from "../../core/contract/decoding";
 import type { DocumentPart } from "../../core/contract/document";
 import { classifyValue } from "../../decoders/classify";
+import { toStoredJson } from "../../decoders/json/stored-json";
 import { mayBeEncoded } from "../../systems/kit/decoded-value";
-import { toStoredJson } from "../../systems/kit/stored-json";
 
 /**
  * What a `JsonWriter` writes like the result of `exportItem`, without parsing the value. Undefined unless that is a JSON

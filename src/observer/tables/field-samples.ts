@@ -1,6 +1,5 @@
 import { readCell } from "../../decoders/column-scan";
-import type { Table } from "../../decoders/table";
-import type { Row } from "../../decoders/tables/blocks";
+import type { Row, Table } from "../../decoders/table";
 import { SAMPLES } from "../../features/search/absent-fields";
 import type { ColumnPath } from "./column-names";
 import { findVector, hasLeaves, pickRows, readSparseRow, type TableBatch } from "./read-batches";

@@ -1,7 +1,6 @@
 import type { Decoded } from "../../core/values/decoded";
 import type { PartitionCells } from "../../decoders/column-scan";
-import type { Table } from "../../decoders/table";
-import type { Row } from "../../decoders/tables/blocks";
+import type { Row, Table } from "../../decoders/table";
 import { readValues } from "../../features/count/counter";
 import { GroupKey, identifyGroup } from "../../features/count/group-key";
 import { type ColumnPath, listColumnNames, locateCounted, parseRowField } from "./column-names";

@@ -4,9 +4,8 @@ import type { SearchedItem } from "../../core/contract/search";
 import { usesShortcuts } from "../../core/shortcuts";
 import type { PartitionCells, PartitionFilter } from "../../decoders/column-scan";
 import type { Table } from "../../decoders/table";
-import type { Condition } from "../../features/search/condition";
+import { type Condition, decideByKnownFields } from "../../features/search/condition";
 import type { Field } from "../../features/search/fields";
-import { decideByKnownFields } from "../../features/search/partitions";
 
 /** @param toItem gives the item that the condition would get for a row with these cells */
 export function compilePartitionFilter(

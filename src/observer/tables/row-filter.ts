@@ -1,30 +1,27 @@
 import type { SearchedItem } from "../../core/contract/search";
-import { classifyInput } from "../../core/expression/classify-input";
-import { type Lexeme, scanLexemes } from "../../core/expression/lexemes";
 import { Failure, isFailure } from "../../core/failure";
 import { checkQueryLength } from "../../core/input/query-length";
 import { matcher } from "../../core/names/matcher";
-import { findNearestName } from "../../core/names/nearest-name";
-import { joinSentences, type Text, text } from "../../core/text";
+import { type Text, text } from "../../core/text";
 import type { Decoded } from "../../core/values/decoded";
+import { formatValue } from "../../core/values/format-value";
 import { isNotJsonRow } from "../../core/values/not-json";
 import { findDecimalMark } from "../../core/values/number-format";
 import type { PartitionFilter } from "../../decoders/column-scan";
-import { findRowShape, type Table } from "../../decoders/table";
-import type { Row } from "../../decoders/tables/blocks";
+import { findRowShape, type Row, type Table } from "../../decoders/table";
+import { findFixedText } from "../../features/search/cell-text";
+import { classifyColumnInput, explainUnknownColumn } from "../../features/search/column-input";
 import type { Condition, Truth } from "../../features/search/condition";
 import { parseExpression } from "../../features/search/expression";
 import { type Field, parseField } from "../../features/search/fields";
 import { explainFields, type UsedColumn } from "../../features/search/remarks";
-import { adviseOnOperator } from "../../features/search/syntax-advice";
-import { readToken } from "../../features/search/tokens";
 import { type ColumnPath, listColumnNames, locate } from "./column-names";
 import { compileBatchCondition } from "./columns/batch-condition";
 import { type BatchFilter, combineBatchFilters, NO } from "./columns/batch-filter";
-import { compileBatchText, findFixedText } from "./columns/batch-text";
+import { compileBatchText } from "./columns/batch-text";
 import { compilePartitionFilter, joinPartitionFilters } from "./partition-filter";
 import { explainUnreadCell, type TableBatch } from "./read-batches";
-import { formatValue, toNamedRow } from "./rows";
+import { toNamedRow } from "./rows";
 
 export interface RowFilter {
   readonly kind: "text" | "condition";
@@ -58,38 +55,8 @@ const NO_FACTS: SearchedItem["facts"] = new Map();
 /** Whether input is a condition on the columns of a table, or text to find. */
 export function classifyRowInput(input: string, table: Pick<Table, "columns">): Pick<RowFilter, "kind" | "hint"> {
   const names = listColumnNames(table);
-  const readName = (field: Lexeme) => readToken(field, input).text;
-  const isColumn = (field: Lexeme) =>
-    Boolean(locate(readName(field), names) ?? locate(readName(field).replace(/:.*/, ""), names));
-  const { isCondition, attempt } = classifyInput(input, isColumn);
-  if (isCondition) return { kind: "condition" };
-  const lexemes = scanLexemes(input);
-  const [first] = lexemes;
-  const advice = first && first.is !== "invalid" && isColumn(first) ? adviseOnOperator(lexemes, 1) : undefined;
-  if (advice) return { kind: "text", hint: text("{0}.", advice) };
-  const unquoted = findUnquotedName(input, names);
-  if (unquoted) return { kind: "text", hint: quoteName(unquoted) };
-  if (!attempt) return { kind: "text" };
-  const { field } = attempt;
-  if (!field)
-    return { kind: "text", hint: text("A condition starts with a column name. Put a name with spaces in quotes.") };
-  const hint = isColumn(field)
-    ? text("In a condition, join comparisons with “and”, and put a value with spaces in quotes.")
-    : noColumn(readName(field), names);
-  return { kind: "text", hint };
+  return classifyColumnInput(input, names, (path) => locate(path, names) !== undefined);
 }
-
-/** The column whose name stands before an operator without the quotes that it needs. */
-function findUnquotedName(input: string, names: readonly string[]): string | undefined {
-  const isCompared = (name: string) =>
-    input.split(name).some((after, at) => at > 0 && /^\s*(?:[=<>]|!=|\s(?:contains|is)\s)/i.test(after));
-  const needsQuotes = (name: string) => scanLexemes(name).length > 1 || /^not$/i.test(name);
-  return names
-    .filter((name) => input.includes(name) && needsQuotes(name) && isCompared(name))
-    .sort((a, b) => b.length - a.length)[0];
-}
-
-const quoteName = (name: string): Text => text("In a condition, put this name in quotes: {0}.", JSON.stringify(name));
 
 /**
  * Throws a `Failure` for an invalid condition.
@@ -111,19 +78,9 @@ export function rowFilter(
       const found = locate(path, names);
       // `status:paid` is first tried as a name.
       if (found || path.includes(":")) return found;
-      const unquoted = findUnquotedName(input, names);
-      throw new Failure({
-        code: "invalid",
-        what: unquoted?.includes(path) ? quoteName(unquoted) : noColumn(path, names),
-      });
+      throw new Failure({ code: "invalid", what: explainUnknownColumn(path, input, names) });
     },
   );
-}
-
-export function noColumn(name: string, names: readonly string[]): Text {
-  const absent = text("No column is named “{0}”.", name);
-  const nearest = findNearestName(name.replace(/^value\./, ""), names);
-  return nearest === undefined ? absent : joinSentences(absent, text("Did you mean “{0}”?", nearest.trim()));
 }
 
 export function textFilter(input: string, hint?: Text): RowFilter {

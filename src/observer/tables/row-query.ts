@@ -3,16 +3,12 @@ import { usesShortcuts } from "../../core/shortcuts";
 import type { Text } from "../../core/text";
 import { mayBeValueName } from "../../decoders/struct-paths";
 import type { Table } from "../../decoders/table";
-import { toCondition } from "../../features/search/comparison";
-import { allOf } from "../../features/search/condition";
-import { parseExpression } from "../../features/search/expression";
-import { compileFieldCondition, compileFinders, compileQuery, mayCrossCells } from "../../features/search/filter";
-import { readPrintedString } from "../../features/search/forms/printed-string";
+import { compileCellFinder } from "../../features/search/cell-text";
+import { compileQuery } from "../../features/search/filter";
 import { compilePrintedFinder } from "../../features/search/forms/printed-value";
 import { type ColumnPath, listColumnNames, locateCounted, parseRowField } from "./column-names";
 import { ASK, replaceOpen, YES } from "./columns/batch-filter";
 import { compileBatchText } from "./columns/batch-text";
-import { findBytes } from "./columns/text-bytes";
 import { preferLeaves } from "./leaf-filter";
 import { ALL_ROWS, bothFilters, compileRowItems, conditionFilter, isTextTable, type RowFilter } from "./row-filter";
 
@@ -65,18 +61,10 @@ export function compileFieldFilter(
   query: SearchQuery,
   findColumn: (path: string) => ColumnPath | undefined,
 ): RowFilter | undefined {
-  const { expression = "", where = [], timeZone } = query;
-  const expressions = expression.trim() ? [expression] : [];
-  if (!expressions.length && !where.length) return undefined;
-  return conditionFilter(
-    table,
-    (resolve) =>
-      allOf([
-        ...expressions.map((written) => parseExpression(written, timeZone, resolve)),
-        ...where.map((condition) => toCondition(compileFieldCondition(condition, query, resolve))),
-      ]),
-    findColumn,
-  );
+  if (!query.expression?.trim() && !query.where?.length) return undefined;
+  const { expression, where, matchCase, timeZone } = query;
+  const onFields = { expression, where, matchCase, timeZone };
+  return conditionFilter(table, (resolve) => compileQuery(onFields, [], resolve).condition, findColumn);
 }
 
 /**
@@ -87,13 +75,11 @@ export function compileTextFilter(table: Table, { text, matchCase = false }: Sea
   if (!text) return ALL_ROWS;
   const wanted = text.trim() || text;
   const fixed = wanted.toLowerCase();
-  const { find, forms } = compileFinders(wanted, matchCase);
-  if (mayCrossCells(wanted) || wanted.includes("\\") || find("null") || !forms.next) return undefined;
+  const inCell = compileCellFinder(wanted, matchCase);
+  if (!inCell) return undefined;
   const printed = isTextTable(table) ? undefined : compilePrintedFinder(wanted);
-  if (readPrintedString(wanted)) return undefined;
   if (printed && (!printed.range || listColumnNames(table).some(mayBeValueName))) return undefined;
-  const mayMatch = (cell: string) => /\\|"base64"/.test(cell) || (find(cell) ?? forms.inText(cell)) !== undefined;
-  const filterBatch = compileBatchText(fixed, mayMatch, [forms.next, findBytes("\\"), findBytes("%")], printed);
+  const filterBatch = compileBatchText(fixed, inCell.mayMatch, inCell.finders, printed);
   return {
     kind: "text",
     paths: [],

@@ -1,16 +1,7 @@
 import { gap } from "../../core/coverage";
-import { Decimal, type Decoded } from "../../core/values/decoded";
-import { decodedLine } from "../../core/values/decoded-json";
+import type { Decoded } from "../../core/values/decoded";
 import { DecodeError } from "../../decoders/budget";
 import { type Column, type Rows, rowPage, type Table } from "../../decoders/table";
-
-/** A value as it is copied, searched and exported: texts and numbers as they are, the others as JSON. */
-export function formatValue(value: Decoded | undefined, maxLength?: number): string {
-  if (value === undefined || value === null) return "";
-  if (typeof value === "string") return value;
-  if (typeof value === "bigint" || (typeof value === "number" && value !== 0)) return `${value}`;
-  return value instanceof Decimal ? value.digits : decodedLine(value, maxLength);
-}
 
 /**
  * A row as an object, by the names of its columns. If two columns have the same name, the second gets its number as

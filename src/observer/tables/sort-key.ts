@@ -1,13 +1,13 @@
 import { readTime } from "../../core/input/time";
 import { DAY_MS } from "../../core/time-units";
+import { approximateDuration } from "../../core/values/compare-durations";
+import { compareNumbers, compareTexts } from "../../core/values/compare-numbers";
 import { Decimal, type Decoded } from "../../core/values/decoded";
+import { formatValue } from "../../core/values/format-value";
 import { toPlainNumber } from "../../core/values/number-format";
 import type { Table } from "../../decoders/table";
 import { NUMBER } from "../../decoders/tables/text/cell-types";
-import { approximateDuration } from "../../features/search/compare-durations";
-import { compareNumbers, compareTexts } from "../../features/search/compare-numbers";
 import { unwrap } from "../../features/search/unwrap";
-import { formatValue } from "./rows";
 
 /** The order of the kinds of values in one column, which is the same in both directions. */
 export const RANK = { number: 0, time: 1, text: 2, bytes: 3, nan: 4, missing: 5 } as const;

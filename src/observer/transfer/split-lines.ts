@@ -1,6 +1,6 @@
 import type { InputLine } from "../../core/contract/transfer";
+import { isJsonSpace } from "../../core/json/json-splitter";
 import { size, text } from "../../core/text";
-import { isJsonSpace } from "../../decoders/json-splitter";
 import { badLine, MAX_LINE_BYTES } from "../../systems/kit/transfer/lines";
 
 export const LINE_FEED = 0x0a;

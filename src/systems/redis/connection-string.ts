@@ -1,15 +1,9 @@
+import { percentDecoded } from "../../core/names/percent-decoded";
 import { text } from "../../core/text";
 import { isHostedBy } from "../kit/connection/hosted-services";
 import { assignments, parseCommandLine } from "../kit/connection-string/command-line";
 import { ConnectionBuilder } from "../kit/connection-string/connection-builder";
-import {
-  type LooseUrl,
-  parseLooseUrl,
-  parseQuery,
-  percentDecoded,
-  splitOnce,
-  withPort,
-} from "../kit/connection-string/loose-url";
+import { type LooseUrl, parseLooseUrl, parseQuery, splitOnce, withPort } from "../kit/connection-string/loose-url";
 import { Options } from "../kit/connection-string/options";
 import type { ConnectionSyntax } from "../kit/connection-string/syntax";
 

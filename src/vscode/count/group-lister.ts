@@ -1,8 +1,8 @@
 import { type Clock, inSlices, systemClock } from "../../core/deadline";
 import type { Decoded } from "../../core/values/decoded";
+import { formatValue } from "../../core/values/format-value";
 import { GroupKey, identifyGroup } from "../../features/count/group-key";
 import type { Group, GroupList, Groups } from "../../features/count/groups";
-import { formatValue } from "../../observer/tables/rows";
 import type { GroupRow } from "../../webview/shared/count";
 
 /** Max groups that are listed while a count reads, and when it is at rest. */

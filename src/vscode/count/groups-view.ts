@@ -3,9 +3,9 @@ import { coverageOf, coverageWarning, gap } from "../../core/coverage";
 import { count, type LocaleContext, plural, render, type Text, text } from "../../core/text";
 import { Decimal, type Decoded } from "../../core/values/decoded";
 import { decodedLine } from "../../core/values/decoded-json";
+import { formatValue } from "../../core/values/format-value";
 import type { CountQuery } from "../../features/count/counter";
 import type { ExportedRows } from "../../observer/exports/exported-rows";
-import { formatValue } from "../../observer/tables/rows";
 import type { GroupsView } from "../../webview/shared/count";
 import type { ListedGroups } from "./group-lister";
 

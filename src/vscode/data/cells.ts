@@ -1,5 +1,5 @@
 import { Decimal, type Decoded } from "../../core/values/decoded";
-import { formatValue } from "../../observer/tables/rows";
+import { formatValue } from "../../core/values/format-value";
 import type { DataCell } from "../../webview/data/protocol";
 
 /** characters of a cell, and bytes that are shown of a binary value */

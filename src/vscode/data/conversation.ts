@@ -10,6 +10,7 @@ import {
   verbatim,
 } from "../../core/text";
 import { decodedJson } from "../../core/values/decoded-json";
+import { formatValue } from "../../core/values/format-value";
 import { unreadableMessage } from "../../core/wording/unreadable-message";
 import { DecodeError } from "../../decoders/budget";
 import { TABLE_FORMATS } from "../../decoders/file-kind";
@@ -18,7 +19,7 @@ import { OPTION_NAMES, type OptionName, type OptionValues } from "../../decoders
 import type { TableFormat } from "../../observer/exports/export-table";
 import type { ExportedRows } from "../../observer/exports/exported-rows";
 import { classifyRowInput } from "../../observer/tables/row-filter";
-import { formatValue, toNamedRow } from "../../observer/tables/rows";
+import { toNamedRow } from "../../observer/tables/rows";
 import { SeenGaps } from "../../observer/tables/seen-gaps";
 import { chainWith, OPTION_TITLES, shownOptions } from "../../observer/tables/text-choices";
 import { type DataFilter, hasFilter, pickFilter } from "../../webview/data/filter";

@@ -3,8 +3,9 @@ import { Failure } from "../../core/failure";
 import { checkQueryLength } from "../../core/input/query-length";
 import { text } from "../../core/text";
 import type { Decoded } from "../../core/values/decoded";
-import type { Table } from "../../decoders/table";
-import type { Row } from "../../decoders/tables/blocks";
+import { formatValue } from "../../core/values/format-value";
+import type { Row, Table } from "../../decoders/table";
+import { noColumn } from "../../features/search/column-input";
 import { parseField } from "../../features/search/fields";
 import { formatEquals } from "../../features/search/format-equals";
 import { unwrap } from "../../features/search/unwrap";
@@ -12,8 +13,7 @@ import type { RowChoice } from "../../observer/exports/export-table";
 import { listColumnNames } from "../../observer/tables/column-names";
 import { narrowToRowGroup } from "../../observer/tables/group-filter";
 import { readBatches } from "../../observer/tables/read-batches";
-import { bothFilters, noColumn, type RowFilter, rowFilter } from "../../observer/tables/row-filter";
-import { formatValue } from "../../observer/tables/rows";
+import { bothFilters, type RowFilter, rowFilter } from "../../observer/tables/row-filter";
 import type { DataQuery } from "../../webview/data/protocol";
 
 /** Its `kind` is that of the search box. Throws a `Failure` for an invalid condition. */

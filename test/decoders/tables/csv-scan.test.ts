@@ -5,11 +5,11 @@ import { gzipSync } from "node:zlib";
 import fc from "fast-check";
 import type { Gap } from "../../../src/core/contract/coverage";
 import { english, render } from "../../../src/core/text";
+import { formatValue } from "../../../src/core/values/format-value";
 import type { Batch, ScanRequest, TextRanges, Values } from "../../../src/decoders/column-scan";
 import { openTable } from "../../../src/decoders/open-table";
-import { type ByteSource, bytesSource, type Table, type TextOptions } from "../../../src/decoders/table";
-import type { Row } from "../../../src/decoders/tables/blocks";
-import { damaged, formatValue } from "../../../src/observer/tables/rows";
+import { type ByteSource, bytesSource, type Row, type Table, type TextOptions } from "../../../src/decoders/table";
+import { damaged } from "../../../src/observer/tables/rows";
 
 const { signal } = new AbortController();
 /** The size of a scan's first read. */

@@ -2,8 +2,7 @@ import assert from "node:assert/strict";
 import { addCoverage, coverageOf, warningLines } from "../../../src/core/coverage";
 import { Failure } from "../../../src/core/failure";
 import { verbatim } from "../../../src/core/text";
-import { bytesSource, type Table } from "../../../src/decoders/table";
-import type { Row } from "../../../src/decoders/tables/blocks";
+import { bytesSource, type Row, type Table } from "../../../src/decoders/table";
 import type { Files } from "../../../src/decoders/tables/directory/files";
 import { NEVER, say } from "../../support/session";
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import type { SearchQuery } from "../../../src/core/contract/search";
 import { isFailure } from "../../../src/core/failure";
-import { compareNumbers } from "../../../src/features/search/compare-numbers";
+import { compareNumbers } from "../../../src/core/values/compare-numbers";
 import { compareCodePoints } from "../../../src/features/search/compare-typed";
 import { compileFilter } from "../../../src/features/search/filter";
 import { say } from "../../support/session";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { SearchQuery } from "../../../src/core/contract/search";
-import { compareDurations, readDuration } from "../../../src/features/search/compare-durations";
+import { compareDurations, readDuration } from "../../../src/core/values/compare-durations";
 import { compileFilter } from "../../../src/features/search/filter";
 import { parsePrinted } from "../../../src/features/search/forms/parse-printed";
 import { readPrintedString } from "../../../src/features/search/forms/printed-string";

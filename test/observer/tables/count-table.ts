@@ -1,9 +1,9 @@
 import { warningLines } from "../../../src/core/coverage";
+import { formatValue } from "../../../src/core/values/format-value";
 import type { Table } from "../../../src/decoders/table";
 import { Counter } from "../../../src/features/count/counter";
 import { countRows } from "../../../src/observer/count/count-rows";
 import type { RowFilter } from "../../../src/observer/tables/row-filter";
-import { formatValue } from "../../../src/observer/tables/rows";
 import { NEVER, say } from "../../support/session";
 
 /** Counts the rows that meet a condition or the editor's filter, and sums their IDs. */

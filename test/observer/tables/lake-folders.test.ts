@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
+import { formatValue } from "../../../src/core/values/format-value";
 import { openDirectory } from "../../../src/decoders/tables/directory";
 import { CurrentFiles } from "../../../src/decoders/tables/lake/current-files";
-import { formatValue } from "../../../src/observer/tables/rows";
 import { type Contents, filesOf, scan } from "../../decoders/tables/memory-files";
 import { loadWriterTable } from "../../decoders/tables/writer-tables";
 import { NEVER, say } from "../../support/session";

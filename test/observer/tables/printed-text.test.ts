@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { withoutShortcuts } from "../../../src/core/shortcuts";
 import { Decimal, type Decoded } from "../../../src/core/values/decoded";
+import { formatValue } from "../../../src/core/values/format-value";
 import { toDecimals, toFloats, toTimes } from "../../../src/decoders/column-numbers";
 import type { Numbers } from "../../../src/decoders/column-scan";
 import { openTable } from "../../../src/decoders/open-table";
@@ -15,7 +16,6 @@ import { NO, OPEN } from "../../../src/observer/tables/columns/batch-filter";
 import { compileNumberPrefilter } from "../../../src/observer/tables/columns/number-text";
 import { findRows } from "../../../src/observer/tables/find-rows";
 import { compileRowQuery } from "../../../src/observer/tables/row-query";
-import { formatValue } from "../../../src/observer/tables/rows";
 import { loadBatchFile, MIXED_FILES } from "../../decoders/tables/batch-files";
 import { LAKE_TABLES, lakeTable } from "../../decoders/tables/lake-tables";
 import { filesOf, scan } from "../../decoders/tables/memory-files";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { english, render } from "../../../src/core/text";
 import { Decimal } from "../../../src/core/values/decoded";
-import type { Row } from "../../../src/decoders/tables/blocks";
+import type { Row } from "../../../src/decoders/table";
 import { rowFilter } from "../../../src/observer/tables/row-filter";
 
 const names = ["total", "key", "value", "time", "unit price", "a.b", "金额（元）"];

@@ -1,6 +1,7 @@
 import { Budget, blockTooLarge, doesNotFit } from "../../budget";
 import { Reader } from "../../reader";
-import { type Block, BlockRows, MAX_BLOCK_BYTES, type Row, type Window } from "../blocks";
+import type { Row } from "../../table";
+import { type Block, BlockRows, MAX_BLOCK_BYTES, type Window } from "../blocks";
 
 export const SYNC_BYTES = 16;
 /** bytes of the two numbers before a block */

@@ -1,6 +1,6 @@
 import { isBeingCopied, isHidden, isJobStaging, isStaging, JOB_HISTORY } from "../../../core/frameworks/hadoop-output";
+import { percentDecoded } from "../../../core/names/percent-decoded";
 import { age, type Text, text } from "../../../core/text";
-import { percentDecoded } from "../../percent-decoded";
 import type { FileEntry } from "./files";
 import { joinPath } from "./paths";
 

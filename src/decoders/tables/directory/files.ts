@@ -1,5 +1,7 @@
+import type { Amount, Gap } from "../../../core/contract/coverage";
+import { gap } from "../../../core/coverage";
 import { isFailure } from "../../../core/failure";
-import type { Text } from "../../../core/text";
+import { type Text, text } from "../../../core/text";
 import { DecodeError } from "../../budget";
 import type { ByteSource } from "../../table";
 
@@ -27,3 +29,6 @@ export function skipReason(error: unknown): Text {
   if (isFailure(error) && (error.code === "notFound" || error.code === "denied")) return error.what;
   throw error;
 }
+
+/** A gap whose reason begins with the path of a file or folder. */
+export const gapAt = (path: string, why: Text, amount?: Amount): Gap => gap(text("{0}: {1}", path, why), amount);

@@ -10,8 +10,7 @@ import {
   WHOLE_CELL,
 } from "../../column-scan";
 import { buildAbsentLeaf } from "../../struct-paths";
-import type { Table } from "../../table";
-import type { Row } from "../blocks";
+import type { Row, Table } from "../../table";
 import type { CellSource, Convert, LeafSource } from "./layout";
 import { scanToEnd } from "./scan-file";
 

@@ -5,10 +5,10 @@ import { text } from "../../../core/text";
 import type { Decoded } from "../../../core/values/decoded";
 import type { Table } from "../../table";
 import { openSnapshotFile } from "../directory";
-import type { Files } from "../directory/files";
+import { type Files, gapAt } from "../directory/files";
 import { isBelow, joinPath } from "../directory/paths";
 import { type Plan, planDirectory } from "../directory/plan";
-import { explainTruncation, gapAt, type Part } from "../parts";
+import { explainTruncation, type Part } from "../parts";
 import { filesElsewhere } from "./partition-folder";
 
 const MISSING = text("It belongs to the table's current snapshot, but does not exist.");

@@ -1,9 +1,9 @@
 import { crc32 } from "node:zlib";
 import { formatUuid } from "../../../core/binary/uuid";
 import { BoundedMap } from "../../../core/collections/bounded-map";
+import { percentDecoded } from "../../../core/names/percent-decoded";
 import { count, text } from "../../../core/text";
 import { checksumMismatch, DecodeError, endsEarly, LimitError, metadataTooLarge } from "../../budget";
-import { percentDecoded } from "../../percent-decoded";
 import { Reader } from "../../reader";
 import type { ByteSource } from "../../table";
 import { type Files, skipReason } from "../directory/files";

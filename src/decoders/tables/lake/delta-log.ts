@@ -1,6 +1,6 @@
+import { percentDecoded } from "../../../core/names/percent-decoded";
 import { type Text, text } from "../../../core/text";
 import { DecodeError, LimitError } from "../../budget";
-import { percentDecoded } from "../../percent-decoded";
 import type { ByteSource } from "../../table";
 import { decodeJson } from "../../values/json";
 import { skipReason } from "../directory/files";

@@ -1,7 +1,6 @@
 import { DecodeError } from "../../budget";
 import type { Batch, ItemVector, LeafVector, SearchedVector } from "../../column-scan";
-import { type Rows, rowPage, type Table } from "../../table";
-import type { Row } from "../blocks";
+import { type Row, type Rows, rowPage, type Table } from "../../table";
 import { RowBudget } from "../row-budget";
 import type { DeletedRows } from "./deleted-rows";
 

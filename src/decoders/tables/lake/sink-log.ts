@@ -2,9 +2,9 @@
 // Data files get their final names at once, so only this log tells them from those of a failed batch.
 
 import { SINK_LOG } from "../../../core/frameworks/hadoop-output";
+import { percentDecoded } from "../../../core/names/percent-decoded";
 import { text } from "../../../core/text";
 import { DecodeError, isDamage } from "../../budget";
-import { percentDecoded } from "../../percent-decoded";
 import { decodeJson } from "../../values/json";
 import { joinPath, resolveInside } from "../directory/paths";
 import { forEachFile, type MetadataFile, missing, numberIn, readLines, requireString } from "./metadata";

@@ -1,8 +1,7 @@
 import { gap } from "../../../core/coverage";
 import { DecodeError } from "../../budget";
 import { type Batch, readCell, type ScanRequest, type Vector } from "../../column-scan";
-import { type Rows, rowPage } from "../../table";
-import type { Row } from "../blocks";
+import { type Row, type Rows, rowPage } from "../../table";
 import { RowBudget } from "../row-budget";
 import { type Selection, type StripeBatch, StripeCursor } from "./cursor";
 import { planScan } from "./scan";

@@ -1,9 +1,10 @@
 import type { RowGroup } from "hyparquet";
 import { text } from "../../../core/text";
 import type { Decoded } from "../../../core/values/decoded";
+import { estimateMemory } from "../../../core/values/estimate-memory";
 import { Budget, DecodeError, LimitError, withDecodeErrors } from "../../budget";
 import type { ByteSource } from "../../table";
-import { estimateMemory, MAX_ROW_BYTES } from "../row-budget";
+import { MAX_ROW_BYTES } from "../row-budget";
 import { assemble } from "./assemble";
 import { ColumnChunk, chunkRange, type Leaf } from "./chunk";
 import { SMALL_CHUNK_BYTES } from "./page-source";

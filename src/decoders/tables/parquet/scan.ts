@@ -1,12 +1,10 @@
 import type { RowGroup } from "hyparquet";
 import type { Decoded } from "../../../core/values/decoded";
 import { DecodeError } from "../../budget";
-import type { Batch, ScanRequest, Vector } from "../../column-scan";
-import { WHOLE_CELL } from "../../column-scan";
+import { type Batch, type ScanRequest, type Vector, WHOLE_CELL } from "../../column-scan";
 import { ENTRY_NAMES, findLeafText } from "../../struct-paths";
-import type { ByteSource } from "../../table";
+import type { ByteSource, Row } from "../../table";
 import { mayShow, type ScalarKind } from "../../value-letters";
-import type { Row } from "../blocks";
 import { zoneOffset } from "../calendar";
 import type { OpenPage, Pages } from "./column-pages";
 import { decodeVector, type LevelVector, openCells, type PageCells } from "./decode-page";

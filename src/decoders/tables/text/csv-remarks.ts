@@ -1,9 +1,8 @@
 import type { TableRemark } from "../../../core/contract/search";
 import { type Text, text } from "../../../core/text";
 import { readAs } from "../../../core/wording/advice";
-import type { Column, TextOptions } from "../../table";
+import type { Column, Row, TextOptions } from "../../table";
 import { suggestCsv } from "../../text-options";
-import type { Row } from "../blocks";
 import { isTotalLabel, TOTAL_LABELS } from "./cell-types";
 import { repeatsNames } from "./csv-header";
 import type { CsvLayout } from "./csv-layout";

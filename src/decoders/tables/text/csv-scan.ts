@@ -2,7 +2,7 @@ import type { Gap } from "../../../core/contract/coverage";
 import { gap, mergeGaps } from "../../../core/coverage";
 import type { Batch, ScanRequest, Values, Vector } from "../../column-scan";
 import type { Arrays } from "../../scratch";
-import type { Row } from "../blocks";
+import type { Row } from "../../table";
 import type { CsvLayout } from "./csv-layout";
 import { BACKSLASH, endOfRecord, finder } from "./csv-records";
 import type { CsvRemarks } from "./csv-remarks";

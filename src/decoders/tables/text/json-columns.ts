@@ -1,7 +1,6 @@
 import { type Decoded, Tagged } from "../../../core/values/decoded";
 import { KIND } from "../../json/layout";
-import type { Column } from "../../table";
-import type { Row } from "../blocks";
+import type { Column, Row } from "../../table";
 
 /** The column of records that are no objects. */
 const VALUE = "value";

@@ -6,7 +6,7 @@ import {
   JsonSplitter,
   OPEN_ARRAY,
   OPEN_OBJECT,
-} from "../../json-splitter";
+} from "../../../core/json/json-splitter";
 import type { TextFile } from "./text-file";
 import { detectLineBreak, LINE_FEED, type RecordSyntax } from "./text-rows";
 

@@ -5,7 +5,7 @@ import { LOOSE, MAX_INPUT_BYTES, MAX_RECORDS, UNUSUAL } from "../../json/layout"
 import { compilePlan, JsonMember, type JsonPlan } from "../../json/plan";
 import { getJsonScanner, type JsonCells, type JsonScanner } from "../../json/scanner";
 import type { Arrays } from "../../scratch";
-import type { Row } from "../blocks";
+import type { Row } from "../../table";
 import type { JsonColumns } from "./json-columns";
 import { sliceNotes } from "./json-items";
 import { buildColumn, buildSearched, type JsonRun, keepColumnPath } from "./json-vectors";

@@ -1,4 +1,4 @@
-import type { Row } from "../blocks";
+import type { Row } from "../../table";
 import { isFigure } from "./cell-types";
 import type { Marks } from "./csv-records";
 

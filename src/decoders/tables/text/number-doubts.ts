@@ -1,6 +1,6 @@
 import { toPlainNumber } from "../../../core/values/number-format";
 import type { TextRanges } from "../../column-scan";
-import type { Row } from "../blocks";
+import type { Row } from "../../table";
 import { classifyNumber, type NumberFormat } from "./csv-numbers";
 
 const [COMMA, POINT] = [0x2c, 0x2e];

@@ -1,5 +1,6 @@
 import { DecodeError } from "../../budget";
-import type { Table, TextOptions } from "../../table";
+import type { DetectedText, Table, TextOptions } from "../../table";
+import { suggestCsv } from "../../text-options";
 import { isSameLine, sharesNames } from "./csv-header";
 
 /**
@@ -61,4 +62,20 @@ async function revisedTextOptions(
   // A file with nothing but a header names the columns of the others.
   const isRefuted = detected.hasHeader && !next.hasHeader && !sharesNames(own.cells, other.cells);
   return isRefuted && detected.lines?.[1] ? { ...textOptions, detected: { ...detected, hasHeader: false } } : undefined;
+}
+
+/** Returns what is detected in the first file of a part file's directory, when that is read in the given format. */
+export type FindSharedText = (as: readonly string[]) => Promise<DetectedText | undefined>;
+
+/** What a part file needs from the first one: the header, or the decimal mark. Unrelated files in a folder share neither. */
+export async function findMissingLayout(table: Table, findShared: FindSharedText): Promise<DetectedText | undefined> {
+  const { detected: own, ...chosen } = table.textOptions ?? {};
+  if (!own?.firstRecord || (own.hasHeader && !(own.isDecimalAssumed && own.delimiter !== ","))) return undefined;
+  const shared = await findShared([suggestCsv(chosen, {})]);
+  if (!shared?.firstRecord || shared.delimiter !== own.delimiter) return undefined;
+  const [names, cells] = [shared.firstRecord.cells, own.firstRecord.cells];
+  const isPart = own.hasHeader ? isSameLine(names, cells) : names.length === cells.length;
+  if (!isPart) return undefined;
+  const numbers = own.isDecimalAssumed && { decimal: shared.decimal, isDecimalAssumed: shared.isDecimalAssumed };
+  return { ...(shared.hasHeader && shared), decimal: undefined, ...numbers };
 }

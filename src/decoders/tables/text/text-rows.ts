@@ -1,8 +1,8 @@
 import { gap, mergeGaps } from "../../../core/coverage";
 import { size, type Text, text } from "../../../core/text";
 import { DecodeError, LimitError } from "../../budget";
-import { type Rows, rowPage } from "../../table";
-import { type Block, BlockRows, type Row, type Window } from "../blocks";
+import { type Row, type Rows, rowPage } from "../../table";
+import { type Block, BlockRows, type Window } from "../blocks";
 import { asBuffer, encodingProblem, type TextFile } from "./text-file";
 
 /** Finds where the record ends that begins at `from`: behind its line break; -1 where `bytes` end before. */

@@ -1,11 +1,10 @@
+import { BASE64_LETTER } from "../../../core/names/stored-forms";
 import { type Pattern, toPattern } from "../literal";
 
 /** Min bytes that are looked for in Base64. Fewer occur by chance in encoded images and tokens. */
 export const MIN_BASE64_BYTES = 6;
 /** characters around a match that are decoded for its excerpt */
 const AROUND = 56;
-/** A character of either alphabet. */
-export const BASE64_LETTER = /[\w+/-]/;
 
 /** By the position of some bytes in their group of three: the characters that also depend on the bytes before them. */
 const SHARED_CHARACTERS = [0, 2, 3] as const;

@@ -1,6 +1,6 @@
 // The calls with which MongoDB's shells write a value, such as `ObjectId("…")`, as the operands of conditions.
 import { formatUuid, parseUuid } from "../../../core/binary/uuid";
-import { isNumber } from "../compare-numbers";
+import { isNumber } from "../../../core/values/compare-numbers";
 import { timeOperand } from "../compare-times";
 
 interface CallForm {

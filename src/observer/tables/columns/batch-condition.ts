@@ -1,6 +1,7 @@
 import { type Decoded, Tagged } from "../../../core/values/decoded";
 import type { DecimalMark } from "../../../core/values/number-format";
 import type { TextRanges, Values } from "../../../decoders/column-scan";
+import { findBytes, listFoldedFinders } from "../../../features/search/cell-text";
 import { toComparedCell } from "../../../features/search/compared-field";
 import type { Condition, Outline, Span, Truth, ValueTest } from "../../../features/search/condition";
 import type { Field } from "../../../features/search/fields";
@@ -18,7 +19,7 @@ import {
   YES,
 } from "./batch-filter";
 import { estimateValues, findMargin } from "./estimates";
-import { compareBytes, findBytes, listFoldedFinders, markSlots, mayBePadded } from "./text-bytes";
+import { compareBytes, markSlots, mayBePadded } from "./text-bytes";
 
 /**
  * Compiles a condition to a filter of batches.

@@ -1,6 +1,5 @@
 import { NULL_SLOT, readCell, type TextRanges, type Values } from "../../../decoders/column-scan";
-import type { Table } from "../../../decoders/table";
-import type { Row } from "../../../decoders/tables/blocks";
+import type { Row, Table } from "../../../decoders/table";
 import { getVector, type TableBatch } from "../read-batches";
 import { describeSortColumn, RANK, type SortColumn, sortKeys } from "../sort-key";
 import type { Ranked, TopRows } from "../top-rows";

@@ -1,21 +1,13 @@
 import type { Decoded } from "../../../core/values/decoded";
+import { formatValue } from "../../../core/values/format-value";
 import type { Batch, SearchedVector, Values } from "../../../decoders/column-scan";
+import { compileCaselessFinders, type Finder, findBytes } from "../../../features/search/cell-text";
 import { NUMBER_KEY, type PrintedFinder } from "../../../features/search/forms/printed-value";
-import { compilePatterns, toPattern } from "../../../features/search/literal";
-import { formatValue } from "../rows";
 import { ASK, CellFilter, NO, OPEN, replaceOpen, YES } from "./batch-filter";
 import { compileNumberPrefilter, reopenRange } from "./number-text";
-import { type Finder, findBytes, listFoldedFinders, markSlots } from "./text-bytes";
-
-/** Lower-case letters that are also the lower case of a character other than their own upper case, such as Ω and ω. */
-const AMBIGUOUS = /[ßåθσςωǆǉǌǳ\u1f80-\u1fff]|\u0307/u;
+import { markSlots } from "./text-bytes";
 
 type TextFilter = (batch: Pick<Batch, "searched" | "row">, verdicts: Uint8Array) => void;
-
-const findLongest = (pieces: readonly string[]): string => pieces.reduce((a, b) => (b.length > a.length ? b : a), "");
-
-/** The longest text that every match of a pattern contains, in lower case. */
-export const findFixedText = (pattern: string): string => findLongest(pattern.trim().toLowerCase().split(/[*?]/));
 
 /**
  * Compiles a text search to a filter of batches. It searches the bytes of a whole page, and decodes only values with a hit.
@@ -30,7 +22,7 @@ export function compileBatchText(
   printed?: PrintedFinder,
 ): TextFilter {
   const range = printed?.range;
-  const finders = compileFinders(fixed)?.concat(forms, range?.marks.map(findBytes) ?? []);
+  const finders = compileCaselessFinders(fixed)?.concat(forms, range?.marks.map(findBytes) ?? []);
   const prefilterNumbers = compileNumberPrefilter(fixed);
   const prefilter = (values: Values, known: Uint8Array) => {
     const { text } = values;
@@ -89,18 +81,3 @@ function takeHits(verdicts: Uint8Array, inner: Uint8Array, hit: number, verdict:
     for (let at = 0; at < verdicts.length; at++) if (inner[slots[at] as number] === hit) verdicts[at] ||= verdict;
   } else for (let at = inner.indexOf(hit); at >= 0; at = inner.indexOf(hit, at + 1)) verdicts[at] ||= verdict;
 }
-
-/** Finders of which one finds something in every text whose lower case contains `fixed`. Undefined if there are none. */
-function compileFinders(fixed: string): readonly Finder[] | undefined {
-  const pieces = [""];
-  for (const letter of fixed) {
-    const isEven = Buffer.byteLength(toUpper(letter)) === Buffer.byteLength(letter);
-    if (isEven && letter.isWellFormed() && !AMBIGUOUS.test(letter)) pieces[pieces.length - 1] += letter;
-    else pieces.push("");
-  }
-  const piece = findLongest(pieces);
-  const next = compilePatterns([toPattern([piece, [...piece].map(toUpper).join("")])]);
-  return next && [next, ...listFoldedFinders(piece)];
-}
-
-const toUpper = (letter: string): string => letter.toUpperCase();

@@ -1,18 +1,5 @@
-import type { SearchLiteral } from "../../../core/contract/search";
 import type { TextRanges } from "../../../decoders/column-scan";
-
-export type Finder = SearchLiteral["next"];
-
-export function findBytes(text: string): Finder {
-  const wanted = Buffer.from(text);
-  return (bytes, at) => Buffer.prototype.indexOf.call(bytes, wanted, at);
-}
-
-/** Finders for the two characters outside ASCII whose lower case has an ASCII letter: the Kelvin sign and İ. */
-export const listFoldedFinders = (lowerCase: string): readonly Finder[] => [
-  ...(lowerCase.includes("k") ? [findBytes("\u212a")] : []),
-  ...(/i|\u0307/.test(lowerCase) ? [findBytes("\u0130")] : []),
-];
+import type { Finder } from "../../../features/search/cell-text";
 
 /** Sets `marks` to `mark` for each slot that is irregular, or in which a finder finds something. */
 export function markSlots(text: TextRanges, finders: readonly Finder[], marks: Uint8Array, mark: number): void {

@@ -1,5 +1,4 @@
 import { Failure } from "../../../core/failure";
-import { text } from "../../../core/text";
 import {
   CLOSE_ARRAY,
   COMMA,
@@ -7,7 +6,8 @@ import {
   JsonSplitter,
   OPEN_ARRAY,
   OPEN_OBJECT,
-} from "../../../decoders/json-splitter";
+} from "../../../core/json/json-splitter";
+import { text } from "../../../core/text";
 import type { Call } from "./call";
 import type { Client, Params } from "./client";
 import { protocolFailure, type ServerName } from "./failures";

@@ -1,8 +1,8 @@
 import { type Address, child, segmentText } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import { Failure } from "../../../core/failure";
+import { percentDecoded } from "../../../core/names/percent-decoded";
 import { type Text, text, verbatim } from "../../../core/text";
-import { percentDecoded } from "../../../decoders/percent-decoded";
 import type { Path } from "../client/path";
 
 /** The path of an address; undefined if HDFS does not allow such a name. */

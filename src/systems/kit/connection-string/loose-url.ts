@@ -1,3 +1,4 @@
+import { percentDecoded } from "../../../core/names/percent-decoded";
 import { completeHostPort, formatHostPort, parseHostPort } from "../fields";
 
 export interface Host {
@@ -94,13 +95,4 @@ export const parseQuery = (query: string): readonly Option[] =>
 export function splitOnce(input: string, separator: string): readonly [string, string?] {
   const at = input.indexOf(separator);
   return at < 0 ? [input] : [input.slice(0, at), input.slice(at + separator.length)];
-}
-
-/** Decodes percent escapes. Text with an invalid escape was evidently not encoded, and is returned unchanged. */
-export function percentDecoded(input: string): string {
-  try {
-    return decodeURIComponent(input);
-  } catch {
-    return input;
-  }
 }

@@ -2,8 +2,8 @@ import { utf8 } from "../../../core/bytes";
 import type { ValueDecoder, ValueSource } from "../../../core/contract/decoding";
 import type { DocumentPart } from "../../../core/contract/document";
 import { classifyValue } from "../../../decoders/classify";
+import { toStoredJson } from "../../../decoders/json/stored-json";
 import { searchedValue, UNDECODED } from "../decoded-value";
-import { toStoredJson } from "../stored-json";
 import type { Content, DecodedContent } from "./items";
 import type { Part } from "./reading";
 

@@ -15,11 +15,10 @@ import {
 } from "../../../decoders/file-kind";
 import type { Compression } from "../../../decoders/format-names";
 import { type Chain, parseChain } from "../../../decoders/rule";
-import { type ByteSource, bytesSource, type DetectedText, findRowShape, type Table } from "../../../decoders/table";
+import { type ByteSource, bytesSource, findRowShape, type Table } from "../../../decoders/table";
 import { listFileRemarks } from "../../../decoders/tables/directory/file-remarks";
 import { isFreeText, lacksHeader, listMaskedColumns } from "../../../decoders/tables/masked-columns";
-import { isSameLine } from "../../../decoders/tables/text/csv-header";
-import { encodingNamed, suggestCsv } from "../../../decoders/text-options";
+import { encodingNamed } from "../../../decoders/text-options";
 import { openDocumentSource } from "../document-source";
 import { type Content, textPartContent } from "./items";
 import type { Partitions } from "./partitions";
@@ -62,13 +61,13 @@ export async function readFile(reading: Reading, first: DocumentPart, signal: Ab
     return (table ?? detectTableFormat(head, name))?.id === "csv" ? withUnescapedQuotes(part) : part;
   }
   if (!table && !detectTableFormat(head, name)) return readValue(reading, first);
-  const { openTable } = await import("../../../decoders/open-table");
+  const { openPartFile } = await import("../../../decoders/open-table");
   const file = packed ?? (await openFile(reading, first, signal));
   const as = table ? [...rule.packed, table.id] : rule.packed;
   const options = { ...rule.options, encoding: ruledEncoding };
-  const alone = await openTable(file, name, signal, as, options);
-  const detected = await findMissingLayout(reading, alone, signal);
-  const opened = detected ? await openTable(file, name, signal, as, { ...options, detected }) : alone;
+  const opened = await openPartFile(file, name, signal, as, options, async (format) =>
+    reading.session.findSharedText?.(reading.node.address, format, signal),
+  );
   // A mask needs the whole of a text that is no table, since a value in it may have several lines.
   const isCsv = table !== undefined || /\.[ctp]sv(\.|$)/i.test(name);
   if (reading.mask && (isFreeText(opened) || (!isCsv && lacksHeader(opened)))) return readValue(reading, first);
@@ -76,23 +75,6 @@ export async function readFile(reading: Reading, first: DocumentPart, signal: Ab
   // The only line of a text may have been taken for a header, which leaves no row to search.
   const isOneLine = !isCsv && opened.format.includes("csv") && !part.contents.length && !part.gaps?.length;
   return isOneLine && !reading.wantsRows ? readValue(reading, first) : part;
-}
-
-/** What a part file needs from the first one: the header, or the decimal mark. Unrelated files in a folder share neither. */
-async function findMissingLayout(
-  { session, node }: Reading,
-  table: Table,
-  signal: AbortSignal,
-): Promise<DetectedText | undefined> {
-  const { detected: own, ...chosen } = table.textOptions ?? {};
-  if (!own?.firstRecord || (own.hasHeader && !(own.isDecimalAssumed && own.delimiter !== ","))) return undefined;
-  const shared = await session.findSharedText?.(node.address, [suggestCsv(chosen, {})], signal);
-  if (!shared?.firstRecord || shared.delimiter !== own.delimiter) return undefined;
-  const [names, cells] = [shared.firstRecord.cells, own.firstRecord.cells];
-  const isPart = own.hasHeader ? isSameLine(names, cells) : names.length === cells.length;
-  if (!isPart) return undefined;
-  const numbers = own.isDecimalAssumed && { decimal: shared.decimal, isDecimalAssumed: shared.isDecimalAssumed };
-  return { ...(shared.hasHeader && shared), decimal: undefined, ...numbers };
 }
 
 /** Adds a copy of the text with CSV's doubled quotes unescaped, because people search for what a cell shows. */

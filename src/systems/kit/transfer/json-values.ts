@@ -1,6 +1,6 @@
 import type { ImportInput, InputLine } from "../../../core/contract/transfer";
+import { CLOSE_ARRAY, COMMA, isJsonSpace, JsonSplitter, OPEN_ARRAY } from "../../../core/json/json-splitter";
 import { size, text } from "../../../core/text";
-import { CLOSE_ARRAY, COMMA, isJsonSpace, JsonSplitter, OPEN_ARRAY } from "../../../decoders/json-splitter";
 import { badLine, MAX_LINE_BYTES } from "./lines";
 
 /** What may come next between two values. */

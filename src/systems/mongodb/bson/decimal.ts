@@ -1,4 +1,4 @@
-import { EXPONENT_ZERO, readDecimal128 } from "../../../decoders/values/decimal128";
+import { EXPONENT_ZERO, readDecimal128 } from "../../../core/binary/decimal128";
 
 const MAX_EXPONENT = 6111;
 const MAX_DIGITS = 34;

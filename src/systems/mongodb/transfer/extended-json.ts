@@ -1,7 +1,7 @@
 import { isUtf8 } from "node:buffer";
 import type { Failure } from "../../../core/failure";
+import { CLOSE_ARRAY, COMMA, isJsonSpace, OPEN_ARRAY, OPEN_OBJECT } from "../../../core/json/json-splitter";
 import { size, type Text, text } from "../../../core/text";
-import { CLOSE_ARRAY, COMMA, isJsonSpace, OPEN_ARRAY, OPEN_OBJECT } from "../../../decoders/json-splitter";
 import { invalid } from "../../kit/edits";
 import { tryParse } from "../../kit/transfer/lines";
 import { parseIsoDate } from "../bson/dates";

@@ -1,4 +1,4 @@
-import { CLOSE_ARRAY, COMMA, JsonSplitter, OPEN_ARRAY } from "../../../decoders/json-splitter";
+import { CLOSE_ARRAY, COMMA, JsonSplitter, OPEN_ARRAY } from "../../../core/json/json-splitter";
 
 /** Bytes that are parsed at once. */
 const BATCH = 32_768;

@@ -6,7 +6,7 @@ import type { Redis } from "ioredis";
 import { valkeyProgram } from "../../../../dev/servers/valkey";
 import { child } from "../../../../src/core/address";
 import type { Session } from "../../../../src/core/contract/system";
-import { decodeGeohash } from "../../../../src/decoders/values/geohash";
+import { decodeGeohash } from "../../../../src/features/entries/geohash";
 import { NEVER, say } from "../../../support/session";
 import { keyAt, opened, withSession } from "../opened";
 import { type OwnServer, ownServer, writer } from "../own-server";

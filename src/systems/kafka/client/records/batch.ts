@@ -1,9 +1,7 @@
 import { crc32cIn } from "../../../../core/binary/crc32";
 import { toDataView } from "../../../../core/bytes";
 import { Budget, type Limits } from "../../../../decoders/budget";
-import { decompress } from "../../../../decoders/compression/decompress";
-import { unlz4Batch } from "../../../../decoders/compression/lz4";
-import { gunzipInPool } from "../../../../decoders/compression/zlib";
+import { decompressBatch } from "../../../../decoders/compression/decompress";
 import { greater, lesser } from "../offsets";
 import { ByteReader } from "../protocol/decode";
 import { MalformedError } from "../protocol/schema";
@@ -220,9 +218,6 @@ export async function readRecords(batch: RecordBatch, largest = MAX_UNCOMPRESSED
   return records;
 }
 
-/** The compressed size in bytes above which decompression in the thread pool is worthwhile. */
-const LARGE = 64 * 1024;
-
 /**
  * Returns the records of a batch as one buffer, for `RecordCursor`. Only a large gzip batch gives a promise. It fails
  * as `readRecords` does.
@@ -231,10 +226,8 @@ export function decompressedRecords(batch: RecordBatch, limits: Limits): Uint8Ar
   const { codec, packed, count } = batch;
   if (!codec) throw new MalformedError("a codec that is not known");
   if (codec === "none") return checkCount(packed, count);
-  const budget = new Budget(limits);
-  if (codec === "gzip" && packed.length > LARGE)
-    return gunzipInPool(packed, budget).then((bytes) => checkCount(bytes, count));
-  return checkCount(codec === "lz4" ? unlz4Batch(packed, budget) : decompress(codec, packed, budget), count);
+  const records = decompressBatch(codec, packed, new Budget(limits));
+  return records instanceof Promise ? records.then((bytes) => checkCount(bytes, count)) : checkCount(records, count);
 }
 
 function checkCount(bytes: Uint8Array, count: number): Uint8Array {

@@ -3,11 +3,11 @@ import { applyEdits, createScanner, type Edit, type Node } from "jsonc-parser";
 import { Failure } from "../../../../core/failure";
 import { type Text, text } from "../../../../core/text";
 import { parseInput } from "../../../../decoders/encode/json-input";
-import { escapePlaceholders } from "../../../../decoders/encode/placeholders";
 import { Problems } from "../../../../decoders/encode/problems";
 import { invalid } from "../../../kit/edits";
 import { MAX_DOCUMENT_LENGTH } from "../compose/draft-fields";
 import { TOO_LARGE } from "./parse-file";
+import { escapePlaceholders } from "./placeholders";
 import { findField, findRecordList, parseOutline } from "./recognize-file";
 
 const INDENT = "\n    ";

@@ -2,12 +2,12 @@
 import { findNodeAtLocation, getLocation, type JSONPath, type Node } from "jsonc-parser";
 import type { CompletionRequest, RecordCompletion } from "../../../../core/contract/records-language";
 import { type Text, text } from "../../../../core/text";
-import { PLACEHOLDERS } from "../../../../decoders/encode/placeholder-values";
-import { escapePlaceholders } from "../../../../decoders/encode/placeholders";
 import { defaultSubject } from "../../../../decoders/schemas/subjects";
 import { DRAFT_FIELDS } from "../compose/draft-fields";
 import { formatJson } from "../compose/part-format";
 import { ENTRY_FIELDS, FILE_FIELDS } from "./parse-file";
+import { PLACEHOLDERS } from "./placeholder-values";
+import { escapePlaceholders } from "./placeholders";
 import { findField, listNames, parseOutline } from "./recognize-file";
 
 type Choice = Omit<RecordCompletion, "start" | "end">;

@@ -3,8 +3,6 @@ import { randomUUID } from "node:crypto";
 import { getOrCreate } from "../../../../core/collections/group-by";
 import type { RegisteredSchema } from "../../../../core/contract/decoding";
 import { isBytes } from "../../../../decoders/encode/input-values";
-import type { ValueStream } from "../../../../decoders/encode/placeholder-values";
-import { type InputTemplate, joinSegments, type PlaceholderValues } from "../../../../decoders/encode/placeholders";
 import { InputError, Problems, type Span } from "../../../../decoders/encode/problems";
 import { parseHeaders, parsePartition } from "../compose/draft-fields";
 import { explainError, type PartEncoder, partEncoder } from "../compose/part-encoder";
@@ -13,6 +11,8 @@ import type { DocumentSource, PartSource, Role } from "../compose/source";
 import { topicFormat } from "../compose/topic-format";
 import { listFormatHeaders, type RecordContent } from "../produce/usual-headers";
 import type { EntryPart, RecordEntry } from "./parse-file";
+import type { ValueStream } from "./placeholder-values";
+import { type InputTemplate, joinSegments, type PlaceholderValues } from "./placeholders";
 
 type Bytes = Uint8Array | null;
 

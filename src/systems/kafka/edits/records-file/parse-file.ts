@@ -2,13 +2,13 @@
 import { count, size, text } from "../../../../core/text";
 import { missingField, requireItems, requireText } from "../../../../decoders/encode/input-values";
 import { type Input, parseInput } from "../../../../decoders/encode/json-input";
-import type { Placeholder } from "../../../../decoders/encode/placeholder-values";
-import { type InputTemplate, Placeholders } from "../../../../decoders/encode/placeholders";
 import { InputError, type Problems, type Span } from "../../../../decoders/encode/problems";
 import { DRAFT_FIELDS, given, knownFields, MAX_DOCUMENT_LENGTH, parseHeaders } from "../compose/draft-fields";
 import { type PartFormat, parseFormat } from "../compose/part-format";
 import type { Role } from "../compose/source";
 import { topicNameProblem } from "../typed";
+import type { Placeholder } from "./placeholder-values";
+import { type InputTemplate, Placeholders } from "./placeholders";
 
 export const FILE_FIELDS = {
   topic: text("The topic of the records that name none"),

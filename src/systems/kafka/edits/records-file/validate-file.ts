@@ -1,12 +1,12 @@
 import type { InputProblem } from "../../../../core/contract/edit";
 import { TimeSlice } from "../../../../core/deadline";
 import { isFailure } from "../../../../core/failure";
-import { createSeed, ValueStream } from "../../../../decoders/encode/placeholder-values";
 import { Problems } from "../../../../decoders/encode/problems";
 import { endsAll } from "../../../kit/edits";
 import type { DocumentSource } from "../compose/source";
 import { EntryEncoders, generateValues } from "./entry-encoder";
 import { parseRecordsFile } from "./parse-file";
+import { createSeed, ValueStream } from "./placeholder-values";
 
 /** Checks the first record of each entry, which is quick enough for each change. A plan checks all of them. */
 export async function validateRecordsFile(

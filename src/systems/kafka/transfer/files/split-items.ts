@@ -2,8 +2,8 @@
 // of indented JSON or XML, or of a stack trace. Any text is a valid value, so this is a warning and no refusal.
 
 import type { InputLine } from "../../../../core/contract/transfer";
+import { CLOSE_ARRAY, CLOSE_OBJECT, OPEN_ARRAY, OPEN_OBJECT } from "../../../../core/json/json-splitter";
 import { type Text, text } from "../../../../core/text";
-import { CLOSE_ARRAY, CLOSE_OBJECT, OPEN_ARRAY, OPEN_OBJECT } from "../../../../decoders/json-splitter";
 
 const [TAB, SPACE, QUOTE, SLASH, LESS_THAN, BACKSLASH] = [0x09, 0x20, 0x22, 0x2f, 0x3c, 0x5c];
 

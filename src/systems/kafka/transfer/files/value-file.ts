@@ -5,8 +5,7 @@ import { type Text, text } from "../../../../core/text";
 import { DecodeError } from "../../../../decoders/budget";
 import { parseInput } from "../../../../decoders/encode/json-input";
 import { InputError, Problems } from "../../../../decoders/encode/problems";
-import { compilePlan, JsonMember } from "../../../../decoders/json/plan";
-import { getJsonScanner } from "../../../../decoders/json/scanner";
+import { isUsualJsonObject } from "../../../../decoders/json/stored-json";
 import { findJsonError } from "../../../../decoders/json-error";
 import { invalid } from "../../../kit/edits";
 import { badLine, tryParse } from "../../../kit/transfer/lines";
@@ -87,11 +86,9 @@ function openPlainLines(input: ImportInput, isJson: boolean): RecordFile {
   };
 }
 
-const NO_MEMBERS = compilePlan(new JsonMember(""), 1);
-
 /** The scanner accepts the usual objects several times faster than the parser. */
 const isJsonValue = (bytes: Buffer): boolean =>
-  (NO_MEMBERS && getJsonScanner()?.scanValue(NO_MEMBERS, bytes)) || tryParse(bytes.toString("latin1")) !== undefined;
+  isUsualJsonObject(bytes) || tryParse(bytes.toString("latin1")) !== undefined;
 
 async function encodeValue(input: ImportInput, { number, bytes }: InputLine, encoder: PartEncoder, problems: Problems) {
   if (!isUtf8(bytes)) throw badLine(input, number, text("It is not UTF-8."));

@@ -1,7 +1,7 @@
 import { crc32 } from "node:zlib";
-import { isSeed } from "../../../../decoders/encode/placeholder-values";
 import { foreignResumePoint } from "../../../kit/transfer/resume";
 import type { KeyRule } from "../../edits/produce/key-placement";
+import { isSeed } from "../../edits/records-file/placeholder-values";
 import { PARTITIONERS } from "../../records/partitioner";
 
 /** How far an import has come in one topic. */

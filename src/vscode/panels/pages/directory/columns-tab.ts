@@ -3,7 +3,7 @@ import { gap, warningLines } from "../../../../core/coverage";
 import { paragraph } from "../../../../core/failure";
 import { count, plural, size, type Text, text, verbatim } from "../../../../core/text";
 import type { ColumnBound } from "../../../../decoders/column-statistics";
-import type { ColumnSummary, SummarizedColumn } from "../../../../observer/tables/column-summary";
+import type { ColumnSummary, SummarizedColumn } from "../../../../decoders/tables/directory/column-summary";
 import type { Row } from "../../../../webview/panel/protocol/table";
 import { MAX_CELL_LENGTH } from "../../frame/field-columns";
 import { NO_ROWS } from "../../frame/kind";

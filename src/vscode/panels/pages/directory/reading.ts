@@ -6,6 +6,7 @@ import { isComplete } from "../../../../core/coverage";
 import { asFailure, Failure } from "../../../../core/failure";
 import { DecodeError } from "../../../../decoders/budget";
 import type { Table } from "../../../../decoders/table";
+import type { ColumnSummary } from "../../../../decoders/tables/directory/column-summary";
 import type { FileEntry } from "../../../../decoders/tables/directory/files";
 import type { DirectorySummary } from "../../../../decoders/tables/directory/summary";
 import { findTable, type TableRoot } from "../../../../decoders/tables/lake/table-root";
@@ -15,7 +16,6 @@ import { PausableScan } from "../../../../features/pausable-scan";
 import type { MonitorState } from "../../../../features/subscription";
 import type { Observer } from "../../../../observer/observer";
 import { type DirectorySurvey, surveyDirectory } from "../../../../observer/pages/directory-survey";
-import type { ColumnSummary } from "../../../../observer/tables/column-summary";
 import { clusterFolder } from "../../../../systems/kit/cluster-files";
 import type { Choices } from "../../../../webview/panel/protocol/messages";
 import type { PanelSubscription } from "../../frame/kind";
@@ -204,7 +204,7 @@ export class DirectoryReading implements PanelSubscription<DirectorySnapshot> {
   private async readColumns(signal: AbortSignal): Promise<DirectoryColumns> {
     const { observer, directory } = this;
     const { openTableAtAddress } = await import("../../../../observer/tables/open-table");
-    const { summarizeColumns } = await import("../../../../observer/tables/column-summary");
+    const { summarizeColumns } = await import("../../../../decoders/tables/directory/column-summary");
     const rules = observer.profiles.rulesFor(directory.profile);
     const { columns, facts, format } = (await openTableAtAddress(directory, observer, signal, rules)).table;
     let value: DirectoryColumns = { columns, facts };

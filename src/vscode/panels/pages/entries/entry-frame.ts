@@ -1,10 +1,10 @@
 import type { CollectionType } from "../../../../core/contract/entries";
 import { classifyInput } from "../../../../core/expression/classify-input";
 import { type LocaleContext, type Text, text, timestamp } from "../../../../core/text";
-import { mayBeGeohashes } from "../../../../decoders/values/geohash";
 import type { EditHistory } from "../../../../features/entries/edit-history";
 import type { EntriesSnapshot, EntryQuery } from "../../../../features/entries/entry-list";
 import type { FollowedSnapshot, FollowObstacle } from "../../../../features/entries/followed-entries";
+import { mayBeGeohashes } from "../../../../features/entries/geohash";
 import type { Choices } from "../../../../webview/panel/protocol/messages";
 import type { Column } from "../../../../webview/panel/protocol/table";
 import type { Action } from "../../../../webview/shared/heading";

@@ -5,8 +5,7 @@ import type { SearchedItem, SearchHit } from "../../../../../core/contract/searc
 import { parseField, readOneValue } from "../../../../../features/search/fields";
 import { compileFilter } from "../../../../../features/search/filter";
 import { hitId } from "../../../../../features/search/kept-hits";
-import { toReadableValue } from "../../../../../features/search/readable-fields";
-import { isDatabaseItem } from "../../../../../features/search/shadowed-fields";
+import { isDatabaseItem, toReadableValue } from "../../../../../features/search/readable-fields";
 import { markHit } from "../../../../../observer/exports/hit-export";
 import type { RowMark } from "../../../../../observer/exports/row-marks";
 import type { Observer } from "../../../../../observer/observer";

@@ -1,5 +1,5 @@
 // Durations and times of day, which are shown as text but ordered by value. A time of day is its duration since midnight.
-import { DURATION_UNITS, normalizeDuration } from "../../core/input/duration";
+import { DURATION_UNITS, normalizeDuration } from "../input/duration";
 
 export interface Duration {
   /** Months are kept apart, because they have no fixed length. A day counts as 24 hours. */

@@ -1,7 +1,7 @@
 // The values that placeholders such as {{$uuid}} stand for.
 import { createCipheriv, randomBytes } from "node:crypto";
-import { clip } from "../../core/bytes";
-import { type Text, text } from "../../core/text";
+import { clip } from "../../../../core/bytes";
+import { type Text, text } from "../../../../core/text";
 
 /** All placeholders, as completion offers them. Names and meanings are those of `.http` files, except for `$counter`. */
 export const PLACEHOLDERS = {

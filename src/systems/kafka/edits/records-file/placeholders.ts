@@ -1,8 +1,8 @@
 // Finds the placeholders in the strings of a JSON value, and fills them in.
-import { text } from "../../core/text";
-import type { Input, InputField } from "./json-input";
+import { text } from "../../../../core/text";
+import type { Input, InputField } from "../../../../decoders/encode/json-input";
+import { InputError, type Problems, type Span } from "../../../../decoders/encode/problems";
 import { type Placeholder, parsePlaceholder } from "./placeholder-values";
-import { InputError, type Problems, type Span } from "./problems";
 
 /** The values of one record, in the order of `Placeholders.all`. */
 export type PlaceholderValues = readonly string[];

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
+import { formatValue } from "../../../src/core/values/format-value";
 import { openDirectory } from "../../../src/decoders/tables/directory";
-import { type ColumnSummary, summarizeColumns } from "../../../src/observer/tables/column-summary";
-import { formatValue } from "../../../src/observer/tables/rows";
-import { lakeTable } from "../../decoders/tables/lake-tables";
-import { type Contents, filesOf, scan } from "../../decoders/tables/memory-files";
+import { type ColumnSummary, summarizeColumns } from "../../../src/decoders/tables/directory/column-summary";
 import { NEVER } from "../../support/session";
+import { lakeTable } from "./lake-tables";
+import { type Contents, filesOf, scan } from "./memory-files";
 
 async function compareWithRows(contents: Contents): Promise<void> {
   let summary: ColumnSummary | undefined;

@@ -1,15 +1,15 @@
 // Merges the statistics in the footers of a directory's files, column by column.
-import type { Gap } from "../../core/contract/coverage";
-import { gap, mergeGaps } from "../../core/coverage";
-import { text } from "../../core/text";
-import { type ColumnBound, type ColumnStatistics, compareBounds } from "../../decoders/column-statistics";
-import { openTable } from "../../decoders/open-table";
-import type { Column, Table } from "../../decoders/table";
-import { type Files, skipReason } from "../../decoders/tables/directory/files";
-import type { CellSource } from "../../decoders/tables/directory/layout";
-import { planDirectory } from "../../decoders/tables/directory/plan";
-import { type Part, skip } from "../../decoders/tables/parts";
-import { formatValue } from "./rows";
+import type { Gap } from "../../../core/contract/coverage";
+import { gap, mergeGaps } from "../../../core/coverage";
+import { text } from "../../../core/text";
+import { formatValue } from "../../../core/values/format-value";
+import { type ColumnBound, type ColumnStatistics, compareBounds } from "../../column-statistics";
+import { openTable } from "../../open-table";
+import type { Column, Table } from "../../table";
+import { type Part, skip } from "../parts";
+import { type Files, skipReason } from "./files";
+import type { CellSource } from "./layout";
+import { planDirectory } from "./plan";
 
 const MAX_OPEN_FILES = 4;
 

@@ -1,4 +1,4 @@
-import { toDataView } from "../../core/bytes";
+import { toDataView } from "../bytes";
 
 /** A number of IEEE 754 in 128 bits is `digits` × 10^`exponent`; `NaN`, `Infinity` and `-Infinity` have no digits. */
 export type Decimal128 = string | { readonly sign: "" | "-"; readonly digits: bigint; readonly exponent: number };

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { CLOSE_ARRAY, COMMA, isJsonSpace, JsonSplitter } from "../../src/decoders/json-splitter";
+import { CLOSE_ARRAY, COMMA, isJsonSpace, JsonSplitter } from "../../../src/core/json/json-splitter";
 
 /** Parses the items of an array whose bytes arrive in chunks. The sizes repeat. */
 function split(json: string, sizes: readonly number[]): unknown[] {
