@@ -23,9 +23,9 @@ export type ConnectionState =
   | { readonly state: "closed" }
   | { readonly state: "connecting" }
   /**
-   * The session is open. `latency` is the milliseconds that opening took, or 0 after it has recovered from a failure.
+   * The session is open. `latency` is the milliseconds that opening took. It is absent after a recovery from a failure.
    */
-  | { readonly state: "connected"; readonly latency: number }
+  | { readonly state: "connected"; readonly latency?: number }
   | { readonly state: "failed"; readonly failure: Failure };
 
 /** The failure that keeps all pollers of a connection waiting for the user, such as a rejected login. */
@@ -323,7 +323,7 @@ export class SessionPool {
     try {
       const result = await this.within(1, entry, signal, call);
       if (entry.state.state === "failed" && entry.session && mayChangeState())
-        this.setState(entry, { state: "connected", latency: 0 });
+        this.setState(entry, { state: "connected" });
       return result;
     } catch (error) {
       const failure = this.asFailure(error, connection);

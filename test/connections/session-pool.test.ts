@@ -173,6 +173,15 @@ describe("SessionPool", () => {
     await pool.dispose();
   });
 
+  it("reports no time to connect after an open session has recovered", async () => {
+    const pool = poolOf(system("a", async () => session()));
+    const failure = new Failure({ code: "closed", what: text("The server closed the connection.") });
+    await assert.rejects(pool.run(at("a"), nothing, () => Promise.reject(failure)));
+    await pool.run(at("a"), nothing, async () => {});
+    assert.deepEqual(pool.state(connection("a")), { state: "connected" });
+    await pool.dispose();
+  });
+
   it("turns what is no failure into one, and says nothing of it as a cancelled call", async () => {
     const pool = poolOf(system("a", async () => session()));
     await assert.rejects(

@@ -159,8 +159,10 @@ function connectionItem(connection: Connection, profile: Profile, state: Connect
       : { command: `${SECTION}.connect`, title: l10n.t("Connect"), arguments: [row] };
   item.tooltip = status;
   if (state.state === "failed") item.tooltip = failureTooltip(state.failure);
-  if (state.state === "connected")
-    item.tooltip = verdict.line ?? l10n.t("Connected in {0}.", localize(duration(state.latency)));
+  if (state.state === "connected") {
+    const { latency } = state;
+    item.tooltip = verdict.line ?? (latency ? l10n.t("Connected in {0}.", localize(duration(latency))) : status);
+  }
   item.accessibilityInformation = { label: `${name}, ${endpoint} · ${status}` };
   return item;
 }
