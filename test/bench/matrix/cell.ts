@@ -12,6 +12,8 @@ export interface Contender extends Program {
 export interface Cell {
   readonly ours: Contender;
   readonly peers: Readonly<Record<string, Contender>>;
+  /** A bare Node script that fetches the same data as we must. It shows how much of the ratio is not due to our code. */
+  readonly floor?: Contender;
 }
 
 /**

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { LOCAL, REPOSITORY } from "../../../dev/servers/folders";
 import { type Python, type PythonPackages, python } from "../../../dev/servers/python";
+import { bundle } from "../bundle";
 import type { Contender } from "./cell";
 
 export const execute = promisify(execFile);
@@ -12,6 +13,17 @@ export const execute = promisify(execFile);
 /** The production build of the command line. A partial result fails the cell, by its exit code. */
 export function toCli(args: readonly string[], parse: Contender["parse"]): Contender {
   return { command: process.execPath, args: [join(REPOSITORY, "dist", "cli.js"), ...args], parse };
+}
+
+/** Bundles the `floor.ts` of a system's folder. */
+export async function toFloor(
+  system: string,
+  folder: string,
+  args: readonly string[],
+  parse: Contender["parse"],
+): Promise<Contender> {
+  const script = await bundle(`test/bench/matrix/${system}/floor.ts`, folder);
+  return { command: process.execPath, args: [script, ...args], parse };
 }
 
 export const splitLines = (output: Buffer): string[] => output.toString().split("\n").filter(Boolean);

@@ -32,7 +32,7 @@ function describeDifference(ours: unknown, theirs: unknown): string {
 }
 
 /** Runs the sides in turn, each as a new process. Rejects unless their first results are equal and not empty. */
-export async function race({ ours, peers }: Cell, rounds: number): Promise<CellFigures> {
+export async function race({ ours, peers, floor }: Cell, rounds: number): Promise<CellFigures> {
   let ourResult: unknown;
   const checked = new Set<string>();
   const toSide =
@@ -48,7 +48,9 @@ export async function race({ ours, peers }: Cell, rounds: number): Promise<CellF
       if (isDeepStrictEqual(result, ourResult)) return sample;
       throw new Error(`Our result differs from that of ${name}: ${describeDifference(ourResult, result)}`);
     };
-  const others = Object.fromEntries(Object.entries(peers).map(([name, peer]) => [name, toSide(name, peer)]));
+  const others = Object.fromEntries(
+    Object.entries({ ...peers, ...(floor && { floor }) }).map(([name, peer]) => [name, toSide(name, peer)]),
+  );
   const sides = await alternate<string>({ ours: toSide("ours", ours), ...others }, { rounds, warmUp: 0 });
   const ratios = Object.keys(peers).map((peer) => ({ peer, cpuRatio: sides[peer]?.cpuRatio ?? Number.NaN }));
   return { ...ratios.reduce((best, one) => (one.cpuRatio > best.cpuRatio ? one : best)), sides };

@@ -2,7 +2,7 @@ import { cassandra, withCql } from "../../../../dev/servers/neighbours/cassandra
 import { startOwn } from "../../../../dev/servers/neighbours/neighbour";
 import { bundle } from "../../bundle";
 import type { Cell, Family } from "../cell";
-import { once, parseLines, toCli } from "../contenders";
+import { once, parseLines, toCli, toFloor } from "../contenders";
 import type { PeerTask } from "./peer";
 import { createReading, insertReadings } from "./readings";
 
@@ -38,8 +38,9 @@ export const listCassandraCells: Family = ({ folder, scale, onClose }) => {
   const text = createReading(scale(ROWS) - 1).note.slice(0, 20);
   return {
     "cassandra.table.text": compare(["--text", text], { cql: ALL, text }),
-    "cassandra.table.condition": compare(["--expression", "amount < 1"], {
-      cql: `${ALL} WHERE amount < 1 ALLOW FILTERING`,
+    "cassandra.table.condition": async () => ({
+      ...(await compare(["--expression", "amount < 1"], { cql: `${ALL} WHERE amount < 1 ALLOW FILTERING` })()),
+      floor: await toFloor("cassandra", folder, [`${(await start()).port}`], parse),
     }),
     "cassandra.table.count": compare(["--by", "city"], { cql: "SELECT city FROM shop.readings", by: "city" }),
     "cassandra.table.print": compare([], { cql: ALL }),

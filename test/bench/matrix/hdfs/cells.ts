@@ -6,7 +6,7 @@ import { hdfsDfs, startHdfs, stopHdfs } from "../../../../dev/servers/hdfs";
 import { SUPERUSER } from "../../../../dev/servers/hdfs-configuration";
 import { freePort } from "../../../../dev/servers/process";
 import type { Cell, Contender, Family } from "../cell";
-import { execute, once, toCli } from "../contenders";
+import { execute, once, toCli, toFloor } from "../contenders";
 import { FILES } from "../files/cells";
 import { type OrderFiles, provideOrders, type Query, toOurQuery, toPeers } from "../files/orders";
 
@@ -60,7 +60,11 @@ export const listHdfsCells: Family = ({ smoke, folder, scale, onClose }) => {
   async function provideDownload(): Promise<Cell> {
     const { address, url } = await uploadLarge();
     const parse = (output: Buffer) => hash("sha1", output);
-    return { ours: toCli(["read", address, "--raw"], parse), peers: { curl: toShell(`${CURL} "$1"`, [url], parse) } };
+    return {
+      ours: toCli(["read", address, "--raw"], parse),
+      peers: { curl: toShell(`${CURL} "$1"`, [url], parse) },
+      floor: await toFloor("hdfs", folder, [url], parse),
+    };
   }
 
   /** A search of files ends at the first match, so the text is in the last line. */
@@ -72,13 +76,18 @@ export const listHdfsCells: Family = ({ smoke, folder, scale, onClose }) => {
     return {
       ours: toCli(["search", address, "--text", email, "--jsonl"], parse),
       peers: { "curl, rg": toShell(`${CURL} "$1" | rg -iF "$2"`, [url, email], parse) },
+      floor: await toFloor("hdfs", folder, [url, email], parse),
     };
   }
 
   async function provideRows(): Promise<Cell> {
     const { address, url } = await uploadLarge();
     const ours = toOurQuery(FILES["jsonl.flat"], "text", address);
-    return { ours, peers: { "curl, rg": toShell(`${CURL} "$1" | rg -iF needle`, [url], ours.parse) } };
+    return {
+      ours,
+      peers: { "curl, rg": toShell(`${CURL} "$1" | rg -iF needle`, [url], ours.parse) },
+      floor: await toFloor("hdfs", folder, [url, "Needle"], ours.parse),
+    };
   }
 
   async function provideChanges(): Promise<Cell> {

@@ -5,7 +5,7 @@ import { startOwn } from "../../../../dev/servers/neighbours/neighbour";
 import { freePort } from "../../../../dev/servers/process";
 import { bundle } from "../../bundle";
 import type { Cell, Family } from "../cell";
-import { once, parseLines, toCli } from "../contenders";
+import { once, parseLines, toCli, toFloor } from "../contenders";
 import { createRow } from "../redis/data";
 import type { PeerTask } from "./peer";
 
@@ -89,7 +89,10 @@ export const listMongodbCells: Family = ({ folder, scale, onClose }) => {
     "mongodb.range.count": () =>
       provide("orders", "count", { expression: "amount > 50", filter: { amount: { $gt: 50 } } }),
     // The server cannot group this one for us, since each document has another token.
-    "mongodb.contains.count": () =>
-      provide("orders", "count", { expression: "token contains a", filter: { token: { $regex: "a", $options: "i" } } }),
+    "mongodb.contains.count": async () => {
+      const filter = { token: { $regex: "a", $options: "i" } };
+      const cell = await provide("orders", "count", { expression: "token contains a", filter });
+      return { ...cell, floor: await toFloor("mongodb", folder, [(await start()).url], cell.ours.parse) };
+    },
   };
 };
