@@ -1,6 +1,6 @@
 import { count, duration, size, type Text, text } from "../core/text";
 
-/** Why bytes are not of a format. `at` is the first byte that does not fit. */
+/** Says why bytes are not of a format. `at` is the offset of the first byte that does not fit. */
 export class DecodeError extends Error {
   constructor(
     readonly why: Text,
@@ -16,7 +16,7 @@ export class DecodeError extends Error {
   }
 }
 
-/** What is decoded may be of the format, but it is too much. Whoever tries several formats stops here. */
+/** The bytes may be of the format, but they exceed a limit. A caller that tries several formats stops at this error. */
 export class LimitError extends DecodeError {}
 
 /** A limit of the runtime: it has no decoder for bytes that may well be valid. */
@@ -43,15 +43,18 @@ export const checksumMismatch = (at?: number): DecodeError =>
 export const isDamage = (error: unknown): error is DecodeError =>
   error instanceof DecodeError && !(error instanceof LimitError);
 
-/** @param at where the bytes end */
+/**
+ * The error for truncated data.
+ * @param at The offset at which the bytes end.
+ */
 export const endsEarly = (at?: number): DecodeError => new TruncatedError(text("Unexpected end of data."), at);
 export const doesNotFit = (at: number): DecodeError => new DecodeError(text("Invalid byte at offset {0}.", at), at);
 
-/** Of what a library throws, which fits no bytes but its own. */
+/** Converts what a library throws into a `DecodeError`. */
 export const asDecodeError = (error: unknown, at?: number): DecodeError =>
   error instanceof DecodeError ? error : new DecodeError(text("The data is corrupt."), at);
 
-/** Runs what believes its bytes: whatever it throws is their fault. */
+/** Runs code that trusts its input, and reports whatever it throws as a `DecodeError`. */
 export function withDecodeErrors<T>(read: () => T): T {
   try {
     return read();
@@ -61,19 +64,25 @@ export function withDecodeErrors<T>(read: () => T): T {
 }
 
 export interface Limits {
-  /** values of one decoding: each costs memory, whatever the bytes claim */
+  /** The most values that one decoding may create, since each of them costs memory. */
   readonly values?: number;
-  /** bytes that may come out of all compression together */
+  /** The most bytes that all decompressions together may produce. */
   readonly unpacked?: number;
-  /** milliseconds of work without a pause */
+  /** The most milliseconds of work without a pause. */
   readonly time?: number;
-  /** What the first decompression may write into: its result holds until this is used again. Saves much of the time. */
+  /**
+   * A buffer that the first decompression may write into, which saves time. Its result is valid until the buffer is
+   * reused.
+   */
   readonly memory?: Uint8Array;
 }
 
 const MAX_DEPTH = 200;
 
-/** What one decoding may cost. Six crafted bytes can claim a thousand million values; memory that V8 lacks ends the process. */
+/**
+ * Limits the cost of one decoding. Six crafted bytes can claim a billion values, and running out of memory ends the
+ * process.
+ */
 export class Budget {
   private values: number;
   private unpacked: number;
@@ -94,7 +103,7 @@ export class Budget {
     this.maxTime = time;
   }
 
-  /** Call it before memory is taken for `amount` values. */
+  /** Counts `amount` values, and throws a `LimitError` if they are too many. Call it before you allocate them. */
   spend(amount = 1): void {
     const before = this.values;
     this.values -= amount;
@@ -104,14 +113,17 @@ export class Budget {
     if (before >> 12 !== this.values >> 12) this.checkTime();
   }
 
-  /** For long work that makes few values. */
+  /** Throws a `LimitError` after the deadline. Call it during long work that creates few values. */
   checkTime(): void {
     const now = performance.now();
     this.until ??= now + this.maxTime;
     if (now > this.until) throw new LimitError(text("Decoding timed out after {0}.", duration(this.maxTime)));
   }
 
-  /** Runs `read` one level deeper. What it needs can be handed over: a closure for each value costs more than the value. */
+  /**
+   * Runs `read` one level deeper. Pass its arguments in `given`, since a closure for each value costs more than the
+   * value.
+   */
   nest<T, A extends readonly unknown[]>(read: (...given: A) => T, ...given: A): T {
     if (this.depth >= MAX_DEPTH) throw nestedTooDeeply(MAX_DEPTH);
     this.depth++;
@@ -122,7 +134,7 @@ export class Budget {
     }
   }
 
-  /** bytes that the next decompression may give at most */
+  /** The most bytes that the next decompression may produce. */
   get room(): number {
     return this.unpacked;
   }
@@ -133,12 +145,12 @@ export class Budget {
     return memory;
   }
 
-  /** Fails where a decompression may not give so many bytes. */
+  /** Throws if a decompression may not produce so many bytes. */
   fits(bytes: number): void {
     if (!(bytes <= this.unpacked)) throw decompressedTooLarge(this.maxUnpacked);
   }
 
-  /** Counts what a decompression gave. */
+  /** Counts the bytes that a decompression has produced. */
   decompress(bytes: number): void {
     this.fits(bytes);
     this.unpacked -= bytes;

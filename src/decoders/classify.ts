@@ -14,7 +14,7 @@ import { beginsLikeConnectJson, looksLikePhp, PHP_FIRST_CHARACTERS } from "./val
 
 /** What the class of a text depends on, besides its bytes. */
 export interface TextOrigin extends Pick<ValueSource, "isCached"> {
-  /** true: the bytes are only the beginning of the value */
+  /** True if the bytes are only the beginning of the value. */
   readonly isBeginning?: boolean;
 }
 
@@ -22,10 +22,10 @@ export const IN_CACHE: TextOrigin = { isCached: true };
 export const IN_RECORD: TextOrigin = {};
 
 interface TextFormat {
-  /** the bytes that a value can begin with, as Latin-1 */
+  /** The bytes that a value can begin with, as Latin-1. */
   readonly first: string;
   readonly is: "serialized" | "encoded";
-  /** true: only the clients of Redis and Memcached write it */
+  /** True if only the clients of Redis and Memcached write the format. */
   readonly isCached?: boolean;
   test(bytes: Uint8Array, start: number, end: number, origin: TextOrigin): boolean;
 }
@@ -62,10 +62,13 @@ const FORMATS_BY_FIRST_BYTE = Array.from({ length: 256 }, (_, byte) =>
   TEXT_FORMATS.filter(({ first }) => first.includes(String.fromCharCode(byte))),
 );
 
-/** Number of bytes that decide whether a value is shown as text. */
+/** The number of bytes that decide whether a value is shown as text. */
 const HEAD_BYTES = 4096;
 
-/** The class of a stored value. @param isBeginning true: the value continues after these bytes */
+/**
+ * The class of a stored value.
+ * @param isBeginning True if the value continues after these bytes.
+ */
 export function classifyValue(
   bytes: Uint8Array,
   source: ValueSource,

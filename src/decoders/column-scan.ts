@@ -9,7 +9,7 @@ import type { Arrays } from "./scratch";
  * So a scan never rejects with a `DecodeError`, and `Table.rows` must find the row at which it stopped quickly.
  */
 export interface ScanRequest {
-  /** the index of the first row */
+  /** The index of the first row to read. */
   readonly first: number;
   readonly columns: readonly number[];
   /**
@@ -19,7 +19,7 @@ export interface ScanRequest {
   readonly paths?: ReadonlyMap<number, readonly string[]>;
   /** Text in lower case that is searched in all columns. The batches then have `searched`. */
   readonly text?: string;
-  /** true: the caller is done with each batch before it reads the next, so its memory may be reused */
+  /** True if the caller is done with each batch before it reads the next, so its memory may be reused. */
   readonly isTransient?: boolean;
   /** Lets a directory pass over the files that cannot match, if it knows their numbers of rows. See `Batch.isRuledOut`. */
   readonly partitions?: PartitionFilter;
@@ -32,7 +32,7 @@ export type PartitionCells = ReadonlyMap<number, Decoded>;
 export interface PartitionFilter {
   /** The columns that the condition reads. */
   readonly columns: readonly number[];
-  /** False only if the condition is false for every row with these cells, whatever its other cells are. */
+  /** Returns false only if the condition is false for every row with these cells, whatever its other cells are. */
   mayMatch(cells: PartitionCells): Promise<boolean>;
 }
 
@@ -42,7 +42,7 @@ export interface PartitionFilter {
  */
 export interface Batch {
   readonly count: number;
-  /** one for each of the requested columns */
+  /** One vector for each of the requested columns. */
   readonly vectors: readonly Vector[];
   /**
    * Where the requested text may be: a vector for each column whose type can contain it. A batch with `row` may instead
@@ -50,11 +50,11 @@ export interface Batch {
    * Its `value` is not called.
    */
   readonly searched?: readonly SearchedVector[];
-  /** True: `ScanRequest.partitions` rules these rows out. They were not read, so the batch has no vectors. */
+  /** True if `ScanRequest.partitions` rules these rows out. They were not read, so the batch has no vectors. */
   readonly isRuledOut?: boolean;
-  /** what `Table.rows` reports for these rows */
+  /** The gaps that `Table.rows` reports for these rows. */
   readonly gaps: readonly Gap[];
-  /** Whether a row was read whole, in formats that can tell despite `gaps`. Absent in JSON: all rows were. */
+  /** Whether a row was read whole, in formats that can tell despite `gaps`. If a batch of JSON lacks it, all rows were. */
   readonly isIntact?: (at: number) => boolean;
   /** All cells of a row, by its position in the batch. Only formats that store rows together have it. */
   row?(at: number): readonly (Decoded | undefined)[];
@@ -62,9 +62,12 @@ export interface Batch {
 
 /** One column of a batch. */
 export interface Vector {
-  /** the same object in all batches that share a page or a dictionary, so that each value is tested once */
+  /**
+   * The stored values. Batches that share a page or a dictionary have the same object, so that each value is tested
+   * once.
+   */
   readonly values: Values;
-  /** for each row its slot in `values`, or `NULL_SLOT`; absent: the slot is the row's position in the batch */
+  /** Each row's slot in `values`, or `NULL_SLOT`. Without it, the slot is the row's position in the batch. */
   readonly slots?: Int32Array;
   /**
    * The requested paths that lead through structs alone, or through one map, to a scalar or to nothing, and those of
@@ -77,7 +80,7 @@ export interface Vector {
 
 export interface ListItems extends ItemVector {
   readonly offsets: Int32Array;
-  /** true: the lists are stored, so a condition tests them too. Otherwise they only collect what a path finds in a row. */
+  /** True if the lists are stored, so a condition tests them too. Otherwise they only collect what a path finds in a row. */
   readonly endsAtList: boolean;
 }
 
@@ -90,7 +93,7 @@ export interface LeafVector extends Vector {
 }
 
 export interface SearchedVector extends Vector {
-  /** absent in a vector of whole records */
+  /** The index of the column. A vector of whole records has none. */
   readonly column?: number;
   /** A nested column has the requested text only in rows where one of these leaves has `text`. See `findLeafText`. */
   readonly prefilter?: { readonly text: string; readonly leaves: readonly ItemVector[] };
@@ -98,7 +101,7 @@ export interface SearchedVector extends Vector {
 
 /** A leaf that may have any number of items for a row, as in a list. */
 export interface ItemVector extends Vector {
-  /** The items of a row are at the positions from its offset to before the next. Absent: one item for each row. */
+  /** The items of a row are at the positions from its offset to before the next. Without offsets, each row has one item. */
   readonly offsets?: Int32Array;
 }
 
@@ -130,9 +133,9 @@ export interface Values {
   readonly text?: TextRanges;
   /** Values other than strings that are stored as JSON. It may have spaces and NaN, but no `\/` and no duplicate names. */
   readonly json?: TextRanges;
-  /** Computed on the first call. */
+  /** Returns the values as doubles, which are computed on the first call. */
   numbers?(): Numbers;
-  /** memory for what is computed from the values, valid as long as they are */
+  /** Memory for what is computed from the values. It is valid as long as they are. */
   readonly arrays?: Arrays;
 }
 
@@ -142,21 +145,22 @@ export interface TextRanges {
   readonly starts: Int32Array;
   readonly ends: Int32Array;
   /**
-   * 1 for each slot of which only `value` tells the truth, such as a cell with an escaped quote, a missing cell or
+   * Has a 1 for each slot that must be read with `value`, such as a cell with an escaped quote, a missing cell or
    * invalid UTF-8. Its range is ignored, but must keep the order. Absent if there is none.
    */
   readonly irregular?: Uint8Array;
 }
 
-/** Values as doubles. NaN stands for a value of which only `value` tells the truth. */
+/** Values as doubles. NaN marks a slot that must be read with `value`. */
 export interface Numbers {
   /**
-   * - "nearest": the double that is nearest to the number.
-   * - "approximate": it differs from the number by at most 2^-22 of its size.
-   * - "time": milliseconds since 1970, within one millisecond. A time without a zone counts as UTC.
+   * How a double relates to its value:
+   * - "nearest": It is the double that is nearest to the number.
+   * - "approximate": It differs from the number by at most 2^-22 of its size.
+   * - "time": It is in milliseconds since 1970, within one millisecond. A time without a zone counts as UTC.
    */
   readonly kind: "nearest" | "approximate" | "time";
   readonly doubles: Float64Array;
-  /** of integers and decimals: the digits after the point, which all values have */
+  /** The number of digits after the point, which all values share. Only integers and decimals have it. */
   readonly scale?: number;
 }

@@ -1,6 +1,6 @@
 /** What the footer of a file says about all values of a column. An absent member is unknown. */
 export interface ColumnStatistics {
-  /** As stored, after compression. */
+  /** The size of the column as it is stored, after compression. */
   readonly bytes?: number;
   readonly nulls?: bigint;
   readonly min?: ColumnBound;
@@ -15,7 +15,7 @@ export interface ColumnBound {
 
 const NUMBER = /^-?\d+(\.\d+)?$/;
 
-/** The names of folders have no types, but `hour=9` comes before `hour=10`. */
+/** Orders two bounds. The names of folders have no types, but `hour=9` comes before `hour=10`. */
 export function compareBounds(one: ColumnBound["key"], other: ColumnBound["key"]): number {
   if (one instanceof Uint8Array && other instanceof Uint8Array) return Buffer.compare(one, other);
   const areNumbers = typeof one === "string" && typeof other === "string" && NUMBER.test(one) && NUMBER.test(other);

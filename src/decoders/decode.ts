@@ -26,15 +26,18 @@ import { namedSchema } from "./schemas/wire-format";
 import { decodeRows } from "./values/rows";
 
 export interface DecoderOptions extends Pick<Search, "unpacksUnknown"> {
-  /** the first that matches counts */
+  /** The user's rules, of which the first that matches applies. */
   readonly rules?: DecodeRules;
   readonly registry?: SchemaRegistry;
   readonly schemaFiles?: SchemaFiles;
-  /** of each attempt */
+  /** Limits for one attempt to decode a value. */
   readonly limits?: Limits;
 }
 
-/** Finds out what values mean: by a rule, by the schema that they name, or by their bytes and their place. */
+/**
+ * Creates a decoder. It chooses a value's format by a rule, by the schema that the value names, or by its bytes and
+ * place.
+ */
 export const createDecoder = (options: DecoderOptions): Required<ValueDecoder> => new Decoder(options);
 
 type Found = Omit<Decoding, "chosen"> & { readonly guess?: boolean };
@@ -99,8 +102,8 @@ class Decoder implements ValueDecoder {
   }
 
   /**
-   * What nobody has said a format of.
-   * @param shared for the parts of a frame: the budget of all of them together
+   * Decodes a value without a requested format.
+   * @param shared The budget that all parts of a frame share.
    */
   private async unasked(
     bytes: Uint8Array,
@@ -150,7 +153,7 @@ class Decoder implements ValueDecoder {
     return isUnanswered || (role === "value" && bytes.length === 8 && (!this.options.registry || at !== undefined));
   }
 
-  /** Undefined where it fails, with the reason in `problems`. */
+  /** Runs `decode`. If that fails, it adds the reason to `problems` and returns undefined. */
   private async attempt(
     format: string,
     problems: DecodingProblem[],
@@ -205,5 +208,5 @@ class Decoder implements ValueDecoder {
 const withProblems = <T extends Found & Partial<Decoding>>(found: T, problems: readonly DecodingProblem[]): T =>
   problems.length ? { ...found, problems: [...problems, ...(found.problems ?? [])] } : found;
 
-/** "Obj" 1: a whole file with its schema, and not one value */
+/** The first bytes of an Avro container file, which has its own schema and is not a single value. */
 const AVRO_FILE = [0x4f, 0x62, 0x6a, 0x01];

@@ -2,7 +2,7 @@ import type { Decoding, SchemaText } from "../core/contract/decoding";
 import { count, type Text, text, verbatim } from "../core/text";
 import { formatTitle } from "./format-names";
 
-/** What a value is, and who says so: “MessagePack, by its content”. */
+/** Names the format of a value and how it was chosen: “MessagePack, by its content”. */
 export function decodingText(decoding: Decoding): Text {
   if (decoding.format.at(-1) === "bytes")
     return decoding.chosen === "asked" ? text("Bytes") : text("Bytes in an unknown format");
@@ -21,7 +21,7 @@ export function decodingText(decoding: Decoding): Text {
   }
 }
 
-/** “gzip › Avro shop.Order, version 3” */
+/** Names the compressions, format and schema of a value: “gzip › Avro shop.Order, version 3”. */
 function formatText({ format, schema }: Decoding): Text {
   const packed = format.slice(0, -1).join(" › ");
   const title = formatTitle(format.at(-1) ?? "");
@@ -32,11 +32,11 @@ function formatText({ format, schema }: Decoding): Text {
 const schemaText = (title: Text, { name, version }: NonNullable<Decoding["schema"]>): Text =>
   version === undefined ? text("{0} {1}", title, name) : text("{0} {1}, version {2}", title, name, count(version));
 
-/** `shop.Order v3` */
+/** The name and version of a schema, such as `shop.Order v3`. */
 export const schemaTitle = ({ name, version }: SchemaText): string =>
   version === undefined ? name : `${name} v${version}`;
 
-/** Why a format does not fit: one line for each decoder that was tried. */
+/** One line that says why a format that was tried does not fit. */
 export const problemText = ({ format, why, at }: NonNullable<Decoding["problems"]>[number]): Text =>
   at === undefined
     ? text("{0}: {1}", verbatim(format), why)

@@ -6,10 +6,10 @@ export type TableFormatId = "parquet" | "orc" | "avro" | "sequencefile" | "jsonl
 export interface TableFormat {
   readonly id: TableFormatId;
   readonly title: string;
-  /** what its files begin with, and how their names end */
+  /** The bytes with which its files begin, as Latin-1. */
   readonly magic?: string;
   readonly endings: readonly string[];
-  /** true: it is read from its end, so that what is in a packed file must be unpacked as a whole */
+  /** True if the format is read from its end, so a compressed file must be decompressed as a whole. */
   readonly fromEnd?: boolean;
 }
 
@@ -22,7 +22,10 @@ export const TABLE_FORMATS: readonly TableFormat[] = [
   { id: "csv", title: "CSV", endings: ["csv", "tsv", "psv"] },
 ];
 
-/** zlib's beginning says too little, and raw Snappy and Brotli have none: those are known by their names alone. */
+/**
+ * The first bytes and file extensions of each compression. zlib, raw Snappy and Brotli have no distinctive first bytes,
+ * so only their extensions identify them.
+ */
 const PACKED: readonly (readonly [Compression, magic: string, ...endings: string[]])[] = [
   ["gzip", "\x1f\x8b\x08", "gz", "gzip"],
   ["zstd", "\x28\xb5\x2f\xfd", "zst", "zstd"],
@@ -45,12 +48,12 @@ const UNSUPPORTED_COMPRESSIONS = [
 export const detectUnsupportedCompression = (head: string): string | undefined =>
   UNSUPPORTED_COMPRESSIONS.find(([, magic]) => head.startsWith(magic))?.[0];
 
-/** bytes of a file that tell what it is */
+/** The number of bytes at the start of a file from which its format is detected. */
 export const HEAD = 4096;
 
 export const decodeHead = (bytes: Uint8Array): string => Buffer.from(bytes.subarray(0, HEAD)).toString("latin1");
 
-/** How a file is packed, by its first bytes, then by how its name ends. */
+/** Detects the compression of a file by its first bytes, then by its extension. */
 export const detectFileCompression = (head: string, name: string): Compression | undefined =>
   isText(head)
     ? undefined
@@ -71,7 +74,7 @@ export function detectTableFormat(head: string, name: string): TableFormat | und
   return TABLE_FORMATS.find(({ id }) => id === (isJson ? "jsonl" : "csv"));
 }
 
-/** By the byte order mark, or by the zero bytes of ASCII characters. */
+/** The patterns that detect UTF-16 and UTF-32 by the byte order mark, or by the zero bytes of ASCII characters. */
 const WIDE_ENCODINGS: readonly (readonly [encoding: string, start: RegExp])[] = [
   ["utf-32le", /^\xff\xfe\0\0/],
   ["utf-32be", /^\0\0\xfe\xff/],
@@ -82,7 +85,7 @@ const WIDE_ENCODINGS: readonly (readonly [encoding: string, start: RegExp])[] = 
 export const detectWideEncoding = (head: string): string | undefined =>
   WIDE_ENCODINGS.find(([, start]) => start.test(head))?.[0];
 
-/** Excel's “Unicode Text”: UTF-16 with tabs, in a file named `.txt`. */
+/** Whether a file begins like Excel's “Unicode Text”: UTF-16 with tabs, in a file named `.txt`. */
 export const isUnicodeText = (head: string): boolean =>
   head.startsWith("\xff\xfe") && /^[^\t\n]*\t.*\r?\n.*\t/.test(decodeHeadText(head));
 
@@ -100,5 +103,5 @@ const isHiveText = (head: string): boolean =>
 const endsWith = (name: string, endings: readonly string[]): boolean =>
   endings.some((ending) => name.toLowerCase().endsWith(`.${ending}`));
 
-/** Without control characters but those that separate lines and cells. */
+/** Whether the head has no control characters except those that separate lines and cells. */
 const isText = (head: string): boolean => !/[^\t\n\r -\uffff]/.test(head.replaceAll("\x01", ""));

@@ -1,8 +1,8 @@
+// The names of all formats. They are kept apart from the readers, because rules are checked when VS Code starts, while
+// a reader is loaded when the first value needs it.
+
 import { type Text, text, verbatim } from "../core/text";
-/**
- * The names of all formats, apart from what reads them: rules are checked when VS Code starts, and decoders are loaded
- * when the first value needs one.
- */
+
 export const COMPRESSION_NAMES = ["gzip", "zlib", "deflate", "brotli", "zstd", "lz4", "snappy", "bzip2"] as const;
 
 export type Compression = (typeof COMPRESSION_NAMES)[number];
@@ -17,7 +17,7 @@ const NUMBERS = ["int16", "int32", "int64", "uint32", "uint64", "float", "double
   `${name}-le`,
 ]);
 
-/** Everything that may stand in a rule, but for files of schemas. */
+/** The names that a rule may use for a format. A rule may also name a schema file. */
 export const FORMAT_NAMES: readonly string[] = [
   ...SCHEMA_FORMATS,
   ...["json", "text", "msgpack", "cbor", "bson", "pickle", "java", "kryo", "php", "protobuf-fields", "hex", "uuid"],
@@ -73,7 +73,7 @@ const TITLES: Readonly<Record<string, Text | string>> = {
   csv: "CSV",
 };
 
-/** What people call a format. */
+/** The name of a format as users see it. */
 export function formatTitle(id: string): Text {
   const title = TITLES[id] ?? (isCompression(id) ? id : undefined);
   if (title !== undefined) return typeof title === "string" ? verbatim(title) : title;

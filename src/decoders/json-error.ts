@@ -4,7 +4,7 @@ import { count, type Text, text } from "../core/text";
 import { isDamage } from "./budget";
 import { parseJson } from "./values/json";
 
-/** Number of bytes from which the beginning of a text is judged. */
+/** The number of bytes from which the beginning of a text is judged. */
 const HEAD_BYTES = 1024;
 
 /**
@@ -13,7 +13,10 @@ const HEAD_BYTES = 1024;
  */
 const OBJECT_START = /^[\s[]*\{\s*(?:"[^"\n]*(?:"\s*(?::|$)|$)|'[^'\n]*'\s*:)/;
 const STRING_ARRAY_START = /^\s*\[[\s[]*"[^"\n]*"\s*,/;
-/** Intervals and log lines may begin like this too, so such a text must also end like an array. */
+/**
+ * The start of an array of scalars. Intervals and log lines may begin like this too, so such a text must also end like
+ * an array.
+ */
 const SCALAR_ARRAY_START = /^\s*\[[\s[]*(?:-?\d[\d.eE+-]*|true|false|null)\s*,/;
 /** What is left over from a careless concatenation. Other text after a value is the next line or a log message. */
 const STRAY_PUNCTUATION = /^[\s\]},]+$/;
@@ -21,7 +24,7 @@ const STRAY_PUNCTUATION = /^[\s\]},]+$/;
 /**
  * Says where a text that begins like a JSON object or array stops being valid, counting characters from 1. Undefined
  * for valid JSON, JSON Lines, other text and binary data.
- * @param bytes a whole value: the beginning of a valid one cannot be told from a value that its writer cut off
+ * @param bytes A whole value: the beginning of a valid one cannot be told from a value that its writer cut off.
  */
 export function findJsonError(bytes: Uint8Array): Text | undefined {
   const head = Buffer.from(bytes.subarray(0, HEAD_BYTES)).toString();
@@ -38,7 +41,7 @@ export function findJsonError(bytes: Uint8Array): Text | undefined {
     : text("Not valid JSON: it ends early, after character {0}", count(characters));
 }
 
-/** Undefined if the JSON is valid, or exceeds a decoding limit before its first error. */
+/** The offset of the first error. It is undefined if the JSON is valid, or exceeds a decoding limit before that error. */
 function findInvalidByte(json: string): number | undefined {
   try {
     parseJson(json);

@@ -17,7 +17,7 @@ import { isTextFormat, parseStep } from "./text-options";
 
 type Open = (source: ByteSource, signal: AbortSignal, options: TextOptions, name: string) => Promise<Table>;
 
-/** Each is loaded when it is first needed. */
+/** The reader of each format, which is loaded on first use. */
 const LOAD: Readonly<Record<TableFormatId, () => Promise<Open>>> = {
   parquet: async () => (await import("./tables/parquet")).openParquet,
   orc: async () => (await import("./tables/orc/orc")).openOrc,
@@ -27,12 +27,12 @@ const LOAD: Readonly<Record<TableFormatId, () => Promise<Open>>> = {
   csv: async () => (await import("./tables/csv")).openCsv,
 };
 
-/** bytes of a file that is unpacked as a whole */
+/** The largest content of a file that is decompressed as a whole. */
 const MAX_WHOLE_BYTES = 256 * 1024 * 1024;
 
 /**
- * Opens a file of rows: by its first bytes, then by how its name ends, then by what its text looks like.
- * @param as what was asked for instead, the outermost first: `["gzip", "csv(header=none)", "gb18030"]`
+ * Opens a file as a table. Its format is detected by its first bytes, then by its extension, then by its text.
+ * @param as The formats to use instead, the outermost first: `["gzip", "csv(header=none)", "gb18030"]`.
  */
 export async function openTable(
   file: ByteSource,

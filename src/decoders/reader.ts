@@ -3,7 +3,7 @@ import { exactInteger } from "../core/values/decoded";
 import { Budget, type DecodeError, doesNotFit, endsEarly } from "./budget";
 import { shortFloat } from "./short-float";
 
-/** characters of a text that is read one by one */
+/** The most bytes of a text that is decoded one character at a time. */
 const SHORT = 8;
 /** A longer text is validated before it is decoded, since it may exceed the length of a string. */
 const LONG = 65_536;
@@ -17,14 +17,14 @@ function joinBits(high: number, low: number): DataView {
   return NUMBER;
 }
 
-/** Reads from front to back, never beyond the end. A failure names the byte. */
+/** Reads bytes in order, and never beyond their end. Its errors name the offset. */
 export class Reader {
   at = 0;
   private buffer: Buffer | undefined;
   /** The bits of the last varint from the 29th on. */
   private high = 0;
 
-  /** @param begin where `bytes` begin in the whole, which failures name */
+  /** @param begin The offset of `bytes` in the whole value, which errors add to their own. */
   constructor(
     readonly bytes: Uint8Array,
     readonly budget = new Budget(),
@@ -41,7 +41,7 @@ export class Reader {
     return this.bytes.subarray(start, start + length);
   }
 
-  /** The next bytes as text; as they are where they are not UTF-8. */
+  /** Reads the next bytes as text, or returns them unchanged if they are not UTF-8. */
   text(length: number): string | Uint8Array {
     const start = this.advance(length);
     if (length <= SHORT) {
@@ -65,13 +65,13 @@ export class Reader {
     return utf8(bytes) ?? bytes;
   }
 
-  /** Reads the next bytes as a whole of their own. */
+  /** Takes the next bytes, and returns a reader of only those. */
   inner(length: number): Reader {
     const begin = this.begin + this.at;
     return new Reader(this.take(length), this.budget, begin);
   }
 
-  /** Fails where bytes are left over. */
+  /** Throws if bytes are left over. */
   end(): void {
     if (this.left > 0) throw this.error();
   }
@@ -116,7 +116,7 @@ export class Reader {
     return this.copyNumber(8).getFloat64(0, little);
   }
 
-  /** An unsigned number of up to 64 bits in groups of seven, the lowest first. */
+  /** Reads an unsigned number of up to 64 bits in groups of seven, the lowest first. */
   varint(): number | bigint {
     const low = this.splitVarint();
     const { high } = this;
@@ -124,7 +124,7 @@ export class Reader {
     return high < 2 ** 25 ? high * 2 ** 28 + low : joinBits(high / 16, (high << 28) | low).getBigUint64(0);
   }
 
-  /** A signed number of up to 64 bits: 0, -1, 1, -2, … are written 0, 1, 2, 3, … */
+  /** Reads a signed number of up to 64 bits: 0, -1, 1, -2, … are written 0, 1, 2, 3, …. */
   zigzag(): number | bigint {
     const low = this.splitVarint();
     const { high } = this;
@@ -135,7 +135,7 @@ export class Reader {
     return joinBits((high / 32) ^ sign, ((high << 27) | (low >> 1)) ^ sign).getBigInt64(0);
   }
 
-  /** A length or a count as a number; fails where no memory could hold so much. */
+  /** Returns a length or a count as a number. Throws if it is negative, or so large that it is a `bigint`. */
   size(value: number | bigint): number {
     if (typeof value !== "number" || value < 0) throw this.error();
     return value;

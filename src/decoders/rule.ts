@@ -8,15 +8,15 @@ import { COMPRESSION_NAMES, type Compression, FORMAT_NAMES, isCompression, SCHEM
 import type { TextOptions } from "./table";
 import { encodingNamed, isTextFormat, parseStep } from "./text-options";
 
-/** What a rule of `decode` says: `gzip > csv`, `proto/user.proto:shop.User`. */
+/** The parsed format of a rule in `decode`, such as `gzip > csv` or `proto/user.proto:shop.User`. */
 export interface Chain {
-  /** what is undone first, the outermost first */
+  /** The compressions to undo first, beginning with the outermost. */
   readonly packed: readonly Compression[];
-  /** absent where the bytes themselves say what was compressed: `gzip` alone */
+  /** The format of the content. It is absent if the rule names only a compression, and the content is detected. */
   readonly format?: string;
-  /** the file that the schema is read from, and what is meant of it */
+  /** The file that the schema is read from, and the type to use in it. */
   readonly schema?: { readonly path: string; readonly type?: string };
-  /** of `csv` and `jsonl` */
+  /** The options of `csv` and `jsonl`. */
   readonly options?: TextOptions;
 }
 
@@ -25,7 +25,7 @@ export const isSchemaFormat = (format: string): boolean => SCHEMA_FORMATS.some((
 const SCHEMA_FILES: Readonly<Record<string, string>> = { avsc: "avro", proto: "protobuf", json: "json-schema" };
 const SCHEMA_FILE = /^(.+\.(avsc|proto|json))(?::([\w.]+))?$/i;
 
-/** @throws {DecodeError} that says which part is not understood */
+/** Parses the format of a rule. Throws a `DecodeError` that names the invalid part. */
 export function parseChain(input: string): Chain {
   // A `>` in the parentheses of options is a delimiter.
   const steps = input.split(/>(?![^(]*\)\s*(?:>|$))/).map((step) => step.trim());
@@ -61,17 +61,20 @@ function takeEncoding(steps: string[]): string | undefined {
   return encoding;
 }
 
-/** The `decode` of a profile or of the workspace: what things are called, and what they hold. */
+/** The `decode` setting of a profile or the workspace, which maps patterns of names to formats. */
 export type DecodeRules = Readonly<Record<string, string>>;
 
 export interface Rule {
   readonly pattern: string;
   readonly written: string;
-  /** Undefined where it is about something else. "readable": only a key that is no text, since topics are named for their values. */
+  /**
+   * Whether the rule applies to a key or value; undefined if it does not. With "unlessText", it applies to a key only
+   * if that is not text, since a topic's rule is meant for its values.
+   */
   matches(source: ValueSource): "yes" | "unlessText" | undefined;
 }
 
-/** Where only the keys of a topic are meant, or only its values: `orders*#key`. No topic has such a name. */
+/** The suffix that limits a rule to the keys or the values of a topic: `orders*#key`. No topic has such a name. */
 const ROLE = /^(.*)#(key|value)$/s;
 
 export function compileRules(rules: DecodeRules): readonly Rule[] {
@@ -93,11 +96,11 @@ export function compileRules(rules: DecodeRules): readonly Rule[] {
   });
 }
 
-/** Whether a rule is about the whole of a thing, and not only where it is no text. */
+/** Whether a rule applies to a key or value even if that is text. */
 export const hasRule = (rules: readonly Rule[], source: ValueSource): boolean =>
   rules.some(({ matches }) => matches(source) === "yes");
 
-/** Names by SCAN's patterns. In a path, `*` ends at a slash and `**` does not. */
+/** Compiles a pattern of names, which has the syntax of Redis' SCAN. In a path, `*` ends at a slash and `**` does not. */
 function compilePattern(pattern: string): (name: string) => boolean {
   if (!pattern.startsWith("/")) {
     const matches = globber(encodeUtf8(pattern));
@@ -126,8 +129,8 @@ function compilePattern(pattern: string): (name: string) => boolean {
 }
 
 /**
- * The rules of a `decode` that are understood; the others are reported.
- * @param report gets `["orders*"]`, and why it is no rule
+ * Returns the valid rules of a `decode` setting.
+ * @param report Gets the field of each invalid rule, such as `["orders*"]`, and the reason.
  */
 export function checkRules(raw: unknown, report: (field: string, why: Text) => void): DecodeRules {
   if (raw === undefined) return {};

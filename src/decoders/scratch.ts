@@ -39,7 +39,7 @@ export class Scratch {
   }
 }
 
-/** For arrays that outlive their batch. It is never reset, so all that it hands out are new. */
+/** Allocates arrays that outlive their batch. It is never reset, so each of its arrays is new. */
 export const NEW_ARRAYS: Pick<Scratch, "int32" | "float64" | "uint8"> = new Scratch();
 
 export type Arrays = typeof NEW_ARRAYS;

@@ -42,7 +42,7 @@ export const mayBeValueName = (name: string): boolean => /^(?:\$(?:number|date)|
 
 /**
  * Text that some leaf contains whenever the JSON of its struct or list contains `text`, both in lower case.
- * @param names of the members at all depths
+ * @param names The names of the members at all depths.
  */
 export function findLeafText(text: string, names: readonly string[]): string | undefined {
   if (/^-?\d/.test(text) && names.some(mayBeValueName)) return undefined;

@@ -7,13 +7,13 @@ import type { DecimalMark } from "../core/values/number-format";
 import type { Batch, PartitionFilter, ScanRequest } from "./column-scan";
 import type { ColumnStatistics } from "./column-statistics";
 
-/** Bytes that can be read from anywhere: a file of HDFS, of this machine, or what is in memory. */
+/** Bytes that can be read at any offset, such as a file in HDFS, a local file or a buffer. */
 export interface ByteSource {
-  /** bytes of the whole; infinite where only its end tells, as in a packed file */
+  /** The size in bytes. It is infinite if only reading to the end would tell, as for a compressed file. */
   readonly size: number;
   /**
-   * `length` bytes from `offset`, fewer only at the end
-   * @param spare memory of at least `length` bytes, which the source may fill instead of allocating
+   * Reads `length` bytes from `offset`, or fewer at the end.
+   * @param spare A buffer of at least `length` bytes, which the source may fill instead of allocating.
    */
   read(offset: number, length: number, signal: AbortSignal, spare?: Uint8Array): Promise<Uint8Array>;
 }
@@ -25,11 +25,11 @@ export const bytesSource = (bytes: Uint8Array): ByteSource => ({
 
 export interface Column {
   readonly name: string;
-  /** in the words of the format: `decimal(10, 2)`, `timestamp[us, UTC]`, `list<long>` */
+  /** The type in the words of the format: `decimal(10, 2)`, `timestamp[us, UTC]`, `list<long>`. */
   readonly type: string;
-  /** true: its values are compared by their size, and stand on the right */
+  /** True if the values are compared as numbers, and aligned to the right. */
   readonly numeric?: boolean;
-  /** what the format says of all its values: the least, the greatest, how many are missing */
+  /** What the format says about all values of the column, such as the minimum, the maximum and the number of nulls. */
   readonly facts?: readonly Fact[];
 }
 
@@ -38,14 +38,14 @@ export type Escaping = "double" | "backslash";
 
 interface TextDialect {
   readonly delimiter?: string;
-  /** empty: cells are never quoted */
+  /** The quote character. It is empty if cells are never quoted. */
   readonly quote?: string;
   readonly escaping?: Escaping;
   readonly decimal?: DecimalMark;
   readonly hasHeader?: boolean;
-  /** from 1, as an editor counts; the lines above it are skipped */
+  /** The line of the header, counted from 1. The lines above it are skipped. */
   readonly headerLine?: number;
-  /** a name of the Encoding Standard, such as `gb18030` */
+  /** A name of the Encoding Standard, such as `gb18030`. */
   readonly encoding?: string;
 }
 
@@ -55,55 +55,56 @@ export interface TextOptions extends TextDialect {
   readonly detected?: DetectedText;
 }
 
-/** How much speaks for a record being a header. "possible": nothing speaks for or against it. */
+/** How strongly the data suggests that a record is a header. With "possible", there is no evidence either way. */
 export type HeaderEvidence = "certain" | "likely" | "possible" | "none";
 
 export interface DetectedText extends TextDialect {
   readonly firstRecord?: { readonly cells: readonly string[]; readonly evidence: HeaderEvidence };
-  /** true: the sample does not prove `decimal` */
+  /** True if the sample does not prove `decimal`. */
   readonly isDecimalAssumed?: boolean;
   readonly types?: readonly string[];
-  /** the start of the first lines, for choosing a header */
+  /** The start of the first lines, for choosing a header. */
   readonly lines?: readonly string[];
 }
 
-/** A file, or a directory of files, of rows. */
+/** The columns and rows of a file, or of a directory of files. */
 export interface Table {
-  /** the outermost first: `["gzip", "csv"]` */
+  /** The compressions and the format, the outermost first: `["gzip", "csv"]`. */
   readonly format: readonly string[];
-  /** of formats that do not list them, those of the rows that were read; more may come at the end */
+  /** The columns. If the format does not declare them, they are those of the rows read so far, and more may be appended. */
   readonly columns: readonly Column[];
-  /** rows of the whole, where the format says it or the end was seen */
+  /** The number of rows, if the format states it or the end was reached. */
   readonly total?: number;
-  /** the schema as its author would write it, and the language of that text: "json", "proto" */
+  /** The schema as its author would write it, and the language of that text: "json", "proto". */
   readonly schema?: { readonly text: string; readonly language: string };
-  /** of text: how it was read. The other files of its directory are read in the same way */
+  /** How a text file was read. The other files of its directory are read in the same way. */
   readonly textOptions?: TextOptions;
   /** The decimal mark of the numbers in delimited text. */
   readonly decimal?: DecimalMark;
   /** What was assumed, and what is odd in the rows that were read so far. */
   listRemarks?(): readonly TableRemark[];
-  /** one for each column, in formats that can store field ids */
+  /** Returns the stored field of each column, in formats that can store field IDs. */
   storedFields?(): readonly StoredField[];
   /**
-   * The file as a part of a Delta Lake or Iceberg table, whose schema decides what the file's writer would decide otherwise.
-   * @param hasVariants true: that schema has a VARIANT, which files need not annotate
+   * The file as a part of a Delta Lake or Iceberg table, whose schema decides what the file's writer would decide
+   * otherwise.
+   * @param hasVariants True if that schema has a VARIANT, which files need not annotate.
    */
   inSnapshot?(hasVariants: boolean): Table;
-  /** Present in a file whose footer has statistics. */
+  /** Returns the statistics of a column. Only a file whose footer has statistics has this method. */
   readStatistics?(column: number): ColumnStatistics;
-  /** codec, row groups, who wrote it, … */
+  /** Facts about the whole table, such as its codec, its row groups and its writer. */
   readonly facts: readonly Fact[];
   /**
-   * Rows from the row `first` on (0 is the first), `limit` at most. Formats without an index read on from the nearest
-   * row that was read before. Rejects with a `DecodeError` only where not one row can be read.
+   * Reads at most `limit` rows from the index `first`, which counts from 0. A format without an index continues from
+   * the nearest row that was read before. Rejects with a `DecodeError` only if no row can be read.
    */
   rows(first: number, limit: number, signal: AbortSignal, columns?: readonly number[]): Promise<Rows>;
   /** Reads some columns in batches, for work on the whole table. See `ScanRequest`. */
   scan?(request: ScanRequest, signal: AbortSignal): AsyncIterable<Batch>;
   /**
-   * Whole rows by their ascending indexes, in one pass, for formats whose batches have no `row`. Like a scan, it may stop
-   * early, and leave the next row to `rows`.
+   * Reads whole rows by their ascending indexes, in one pass, for formats whose batches have no `row`. Like a scan, it
+   * may stop early, and leave the next row to `rows`.
    */
   pick?(indexes: readonly number[], signal: AbortSignal): AsyncIterable<Rows["rows"][number]>;
   /**
@@ -111,9 +112,12 @@ export interface Table {
    * anew. Undefined if the filter reads no partition column.
    */
   narrow?(filter: PartitionFilter): Table | undefined;
-  /** True once such a view has left out a partition. */
+  /** True once a view from `narrow` has left out a partition. */
   readonly isNarrowed?: boolean;
-  /** Of one file whose deleted rows are left out: the index that a row has when the file is opened alone. */
+  /**
+   * Converts the index of a row to the one that it has when its file is opened alone. It is for a table of one file
+   * whose deleted rows are left out.
+   */
   toStoredIndex?(index: number): number;
 }
 
@@ -127,7 +131,7 @@ export interface StoredField {
   readonly id?: number;
   /** The type of a scalar, such as `float`. The table's type may have been widened since. */
   readonly type?: string;
-  /** the fields of a struct, the element of a list, or the key and value of a map */
+  /** The fields of a struct, the element of a list, or the key and value of a map. */
   readonly fields: readonly StoredField[];
 }
 
@@ -135,16 +139,19 @@ export interface StoredField {
 export type Row = readonly (Decoded | undefined)[];
 
 export interface Rows {
-  /** for each row a value for each column that was asked for; `undefined` where the row lacks it */
+  /** The rows, each with a cell for each requested column. */
   readonly rows: readonly Row[];
-  /** true: the table ends here */
+  /** True if the table ends here. */
   readonly end: boolean;
   /**
-   * Its gaps say why the rows stop early or lack values. A gap of the whole table is repeated on every page, and
-   * therefore has no `amount`: callers add up those of successive pages.
+   * What was read. Its gaps say why the rows stop early or lack values. A gap of the whole table is repeated on every
+   * page, and therefore has no `amount`: callers add up those of successive pages.
    */
   readonly coverage: Coverage;
-  /** Whether no gap is about this row, so that it has no value where it lacks a cell. Absent: gaps may be about any row. */
+  /**
+   * Whether no gap is about this row, so that it has no value where it lacks a cell. Without it, gaps may be about any
+   * row.
+   */
   readonly isIntact?: (at: number) => boolean;
 }
 

@@ -34,7 +34,7 @@ export function encodingNamed(label: string): string | undefined {
   }
 }
 
-/** Splits a step of a chain into format and options. @throws {DecodeError} that names an invalid option */
+/** Splits a step of a chain into its format and options. Throws a `DecodeError` that names an invalid option. */
 export function parseStep(step: string): { readonly format: string; readonly options?: TextOptions } {
   const [, format, list] = /^(csv|jsonl)\s*\((.*)\)$/s.exec(step) ?? [];
   if (format === undefined || list === undefined) return { format: step };
@@ -53,7 +53,7 @@ export function parseStep(step: string): { readonly format: string; readonly opt
 
 const OPTION = /^(\w+) *= *(?:'([^']*)'|"([^"]*)"|(,|[^, ]*)) *(?:, *|$)/;
 
-/** @throws {DecodeError} with examples of valid values */
+/** Parses the value of one option. If it is invalid, a `DecodeError` gives examples of valid ones. */
 export function parseOption(name: OptionName, value: string): TextOptions {
   const option = PARSERS[name](value);
   if (option) return option;

@@ -1,20 +1,20 @@
+// Formats dates and times in ISO 8601, exact to the nanosecond. Beyond JavaScript's years, the number itself is shown.
+
 import { Decimal } from "../core/values/decoded";
 
-/** Dates and times as text by ISO 8601, exact to the nanosecond. Beyond the years that JavaScript knows: the number itself. */
-
 const DAY = 86_400;
-/** By the digits of a fraction, the units in a second. */
+/** The units in a second, by the number of digits in the fraction. */
 const UNITS = { 0: 1, 3: 1e3, 6: 1e6, 9: 1e9 };
 
 type Digits = keyof typeof UNITS;
 
-/** @param days since 1970-01-01 */
+/** Formats a number of days since 1970-01-01 as a date. */
 export const isoDate = (days: number | bigint): string => formatDay(Number(days)) ?? `${days} days since 1970-01-01`;
 
 /** Formatted days, by their low bits. A table seldom spans more than these eleven years. */
 const knownDays: ({ readonly day: number; readonly written: string } | undefined)[] = new Array(4096);
 
-/** Undefined where JavaScript knows no such day. */
+/** Formats a day since 1970. Returns undefined if it is beyond the range of `Date`. */
 function formatDay(day: number): string | undefined {
   const slot = day & (knownDays.length - 1);
   const known = knownDays[slot];
@@ -28,15 +28,15 @@ function formatDay(day: number): string | undefined {
 
 const TWO_DIGITS = Array.from({ length: 60 }, (_, number) => String(number).padStart(2, "0"));
 
-/** @param seconds of a day */
+/** Formats the seconds since midnight as `03:04:05`. */
 function formatClock(seconds: number): string {
   const minutes = Math.floor(seconds / 60);
   return `${TWO_DIGITS[Math.floor(minutes / 60)]}:${TWO_DIGITS[minutes % 60]}:${TWO_DIGITS[seconds % 60]}`;
 }
 
 /**
- * A point in time, `2026-01-02T03:04:05.000006Z`; without the Z where it belongs to no time zone.
- * @param value since 1970, in units of 10^-digits seconds
+ * Formats a time as `2026-01-02T03:04:05.000006Z`. A time without a zone has no Z.
+ * @param value The time since 1970, in units of 10^-digits seconds.
  */
 export function isoTime(value: number | bigint, digits: Digits, zone: "Z" | "" = "Z"): string {
   const { seconds, fraction } = split(value, digits);
@@ -46,14 +46,17 @@ export function isoTime(value: number | bigint, digits: Digits, zone: "Z" | "" =
   return `${date}T${formatClock(seconds - day * DAY)}${fraction}${zone}`;
 }
 
-/** A time of day, `03:04:05.000006`. @param value since midnight, in units of 10^-digits seconds */
+/**
+ * Formats a time of day as `03:04:05.000006`.
+ * @param value The time since midnight, in units of 10^-digits seconds.
+ */
 export function isoTimeOfDay(value: number | bigint, digits: Digits): string {
   const { seconds, fraction } = split(value, digits);
   if (seconds < 0 || seconds >= DAY) return `${value} × 10^-${digits} s since midnight`;
   return formatClock(seconds) + fraction;
 }
 
-/** What a number stands for. `digits`: its unit is 10^-digits seconds. */
+/** The kind of date or time that a number stands for. The unit of a time is 10^-digits seconds. */
 export type TimeType =
   | { readonly kind: "date" }
   | { readonly kind: "time" | "timestamp" | "local-timestamp"; readonly digits: 3 | 6 | 9 };
@@ -64,7 +67,7 @@ export function timeText(value: number | bigint, type: TimeType): string {
   return isoTime(value, type.digits, type.kind === "timestamp" ? "Z" : "");
 }
 
-/** The fraction is left out where it is zero, and has 3, 6 or 9 digits otherwise. */
+/** Splits a time into seconds and their fraction, which is empty if it is zero, and otherwise has 3, 6 or 9 digits. */
 function split(value: number | bigint, digits: Digits): { readonly seconds: number; readonly fraction: string } {
   const unit = UNITS[digits];
   const number = Number(value);
@@ -87,7 +90,7 @@ function formatFraction(rest: number, digits: number): string {
   return rest % 1_000 === 0 ? formatFraction(rest / 1_000, digits - 3) : `.${`${rest}`.padStart(digits, "0")}`;
 }
 
-/** zeros that are written out at most: crafted bytes may ask for a thousand million */
+/** The most zeros that are written out, since crafted bytes may ask for a billion. */
 const MAX_ZEROS = 100;
 
 /** The digits of `unscaled` × 10^-scale, as JSON writes them: `-0.01` for -1 and 2, `5e-300` for 5 and 300. */
@@ -101,10 +104,10 @@ export function decimalDigits(unscaled: number | bigint, scale: number): string 
   return `${sign}${digits.slice(0, -scale)}.${digits.slice(-scale)}`;
 }
 
-/** bytes of a number that are counted out in decimal digits at most: more take seconds, and nobody reads them */
+/** The largest number that is converted to decimal digits. A larger one can take seconds. */
 const MAX_NUMBER_BYTES = 4096;
 
-/** A decimal by its unscaled number in two's complement; the bytes themselves where they are beyond all reason. */
+/** Reads a decimal from its unscaled number in two's complement. Returns the bytes themselves if they are too many. */
 export const decimalOfBytes = (unscaled: Uint8Array, scale: number): Decimal | Uint8Array =>
   unscaled.length <= MAX_NUMBER_BYTES
     ? new Decimal(decimalDigits(readSafeInteger(unscaled) ?? signedInteger(unscaled), scale))
@@ -117,7 +120,7 @@ function readSafeInteger(bytes: Uint8Array): number | undefined {
   return Number.isSafeInteger(value) ? value : undefined;
 }
 
-/** A whole number in two's complement, the highest byte first. */
+/** Reads a big-endian integer in two's complement. */
 export function signedInteger(bytes: Uint8Array): bigint {
   if (bytes.length === 0) return 0n;
   const value = BigInt(`0x${Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("hex")}`);

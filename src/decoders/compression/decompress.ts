@@ -18,7 +18,7 @@ const COMPRESSIONS: Readonly<Record<Compression, (bytes: Uint8Array, budget: Bud
   bzip2: bunzip2,
 };
 
-/** Fails with a `DecodeError` where the bytes are damaged, are something else, or give more than the budget allows. */
+/** Decompresses bytes. Throws a `DecodeError` if they are damaged, have another format, or exceed the budget. */
 export const decompress = (name: Compression, bytes: Uint8Array, budget: Budget): Uint8Array =>
   COMPRESSIONS[name](bytes, budget);
 
@@ -35,7 +35,10 @@ export function decompressBatch(
   return name === "lz4" ? unlz4Batch(bytes, budget) : decompress(name, bytes, budget);
 }
 
-/** Two things bear this name: HTTP and Hadoop's `.deflate` mean zlib's format, ZIP and Avro the bare data. */
+/**
+ * Reads both formats of this name: HTTP and Hadoop's `.deflate` mean zlib's format, while ZIP and Avro mean the raw
+ * data.
+ */
 function deflate(bytes: Uint8Array, budget: Budget): Uint8Array {
   if (!hasZlibHeader(bytes)) return inflateRaw(bytes, budget);
   try {

@@ -13,24 +13,24 @@ import { damage, hasZlibHeader } from "./zlib";
 import { createZstdStream } from "./zstd";
 import { splitAtFrames } from "./zstd-frames";
 
-/** bytes that are asked of the packed file at a time */
+/** The number of bytes in one read of the compressed file. */
 const PIECE = 256 * 1024;
 
-/** the call that waits now: each has a signal of its own */
+/** The signal of the read that is in progress. Each read has its own. */
 interface Now {
   signal: AbortSignal;
 }
 
 /**
- * What is in a packed file, as if it lay there unpacked. Its size is not known before its end. Reading on is cheap; going
- * back begins anew at the front, so put a `pagedSource` around it. A read always fills its spare memory.
+ * The content of a compressed file, whose size is unknown. Reading forward is cheap, but reading backward starts again
+ * at the beginning, so wrap it in a `pagedSource`. A read always fills its spare buffer.
  */
 export function decompressedSource(file: ByteSource, compression: Compression): ByteSource {
   let stream: AsyncIterator<Uint8Array> | undefined;
-  /** what came out last, and where it begins */
+  /** The latest decompressed chunk, which starts at the offset `begin`. */
   let bytes: Uint8Array = new Uint8Array();
   let begin = 0;
-  /** remembered, because finding it again means decompressing the whole file */
+  /** The damage that was found. It is remembered, because finding it again means decompressing the whole file. */
   let damaged: { readonly offset: number; readonly error: DecodeError } | undefined;
   let last: Promise<unknown> = Promise.resolve();
   const now: Now = { signal: new AbortController().signal };
@@ -128,12 +128,12 @@ async function* pieces(file: ByteSource, compression: Compression, now: Now): As
   }
 }
 
-/** Node's decoders wait while their output is not taken, so no input can fill the memory. */
+/** Passes chunks through one of Node's decoders. These wait until their output is taken, so no input can fill the memory. */
 async function* transformed(stream: Transform, input: AsyncIterator<Uint8Array>): AsyncGenerator<Uint8Array> {
   const out = stream[Symbol.asyncIterator]();
-  /** Thrown only after the output that precedes the damage. */
+  /** An error of the input. It is thrown only after the output that precedes the damage. */
   let inputError: DecodeError | undefined;
-  /** Gives the next piece; answers when all that it stands for was taken. */
+  /** Writes the next chunk to the decoder, and resolves when its output has been taken. */
   const feed = async (): Promise<undefined> => {
     const chunk = await input.next().catch((error: unknown) => {
       if (!(error instanceof DecodeError)) throw error;

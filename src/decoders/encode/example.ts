@@ -4,10 +4,10 @@ import { Budget } from "../budget";
 
 /** A value to start from, with hints about its type. */
 export interface Example {
-  /** JSON, or the fields of an object, or the items of an array */
+  /** The value as JSON, or the fields of an object, or the items of an array. */
   readonly value: string | ReadonlyMap<string, Example> | readonly Example[];
   readonly comment?: string;
-  /** true: a field that is written as a comment, such as the other members of a oneof */
+  /** True for a field that is written as a comment, such as the other members of a oneof. */
   readonly isDisabled?: boolean;
 }
 

@@ -1,9 +1,9 @@
+// These functions read values as `decodedJson` writes them, and throw an `InputError` for anything else.
+
 import { clip } from "../../core/bytes";
 import { type Text, text } from "../../core/text";
 import type { Input, InputFields } from "./json-input";
 import { expected, InputError, type Span } from "./problems";
-
-/** These functions read values as `decodedJson` writes them, and throw an `InputError` for anything else. */
 
 export function requireInteger(input: Input, bits: 32 | 64, isSigned = true): bigint {
   const min = isSigned ? -(1n << BigInt(bits - 1)) : 0n;

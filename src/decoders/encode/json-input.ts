@@ -21,7 +21,7 @@ export type Input = Span &
 export type InputFields = ReadonlyMap<string, InputField>;
 
 export interface InputField {
-  /** the position of the name */
+  /** The position of the name. */
   readonly name: Span;
   readonly value: Input;
 }
@@ -30,8 +30,7 @@ const MAX_DEPTH = 200;
 
 /**
  * Parses JSON with comments and trailing commas. The position of an array or object is its opening bracket, so that a
- * problem does not underline all of its content.
- * @throws {InputError} for the first syntax error
+ * problem does not underline all of its content. Throws an `InputError` for the first syntax error.
  */
 export function parseInput(source: string): Input {
   const top: Input[] = [];

@@ -17,7 +17,10 @@ export class InputError extends Error {
   }
 }
 
-/** @param type in the notation of the schema or of JSON */
+/**
+ * The error for a value of the wrong type.
+ * @param type The expected type, in the notation of the schema or of JSON.
+ */
 export const expected = (span: Span, type: string): InputError => new InputError(span, text("Expected {0}.", type));
 
 const MAX_PROBLEMS = 50;
@@ -25,7 +28,7 @@ const MAX_PROBLEMS = 50;
 /** Collects problems, so that one wrong field does not hide the next. */
 export class Problems {
   readonly all: InputProblem[] = [];
-  /** also counts those beyond the limit of `all` */
+  /** The number of errors, including those beyond the limit of `all`. */
   errorCount = 0;
 
   add({ offset, length }: Span, message: Text): void {

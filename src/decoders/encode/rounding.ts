@@ -15,7 +15,10 @@ export function readFloat(input: Input, bits: 32 | 64, problems: Problems): numb
 /** The most digits that `toPrecision` writes. */
 const MAX_PRECISION = 100;
 
-/** Undefined if the nearest float or double is printed with the typed digits, as 0.1 is. */
+/**
+ * Warns that a number is rounded. Returns undefined if the nearest float or double is printed with the typed digits, as
+ * 0.1 is.
+ */
 export function describeRounding(typed: string, bits: 32 | 64): Text | undefined {
   const value = bits === 32 ? Math.fround(Number(typed)) : Number(typed);
   const wanted = normalize(typed);

@@ -19,21 +19,27 @@ import { protobufExample } from "./protobuf-example";
 
 /** Writes values of one schema. Its methods throw a `DecodeError` if the schema is invalid or a limit is reached. */
 export interface SchemaEncoder {
-  /** of Protobuf: the full name of the message, and its position in the file; no path if it is imported */
+  /** The full name of a Protobuf message, and its position in the file. An imported message has no path. */
   readonly message?: { readonly name: string; readonly path?: readonly number[] };
-  /** The bytes, without a frame. They are valid only if no error was added to `problems`. */
+  /** Encodes a value without a frame. The bytes are valid only if no error was added to `problems`. */
   encode(input: Input, problems: Problems, signal: AbortSignal): Promise<Uint8Array>;
-  /** @param now for dates and times, in milliseconds since 1970 */
+  /**
+   * Builds an example of a value.
+   * @param now The time for its dates and times, in milliseconds since 1970.
+   */
   example(now: number): Example;
 }
 
-/** Encoding runs after each change of a document, on the thread that all extensions share. */
+/** The budget is small, because encoding runs after each change of a document, on the thread that all extensions share. */
 const newBudget = (): Budget => new Budget({ time: 2_000, unpacked: 16 * 1024 * 1024 });
 
 const avroTypes = new WeakMap<RegisteredSchema, AvroTypes>();
 const protoFiles = new WeakMap<RegisteredSchema, ReturnType<typeof readProtoFiles>>();
 
-/** @param which of a Protobuf schema; default: the first message */
+/**
+ * Creates the encoder of a schema.
+ * @param which The message of a Protobuf schema, by default the first one.
+ */
 export function schemaEncoder(schema: RegisteredSchema, which: MessageSelector = [0]): SchemaEncoder {
   switch (schema.type) {
     case "AVRO": {

@@ -4,7 +4,10 @@ import { DECODED_MEMBER, type Decoded, NAMELESS_FORMATS } from "../../core/value
 
 type DecodePart = (bytes: Uint8Array) => Promise<Decoding>;
 
-/** Undefined unless the format is certain. Neither a reader nor a mask could tell a guess from stored data here. */
+/**
+ * Decodes Base64 content, but only if its format is certain. Neither a reader nor a mask could tell a guess from stored
+ * data here.
+ */
 async function unpack(base64: string, decode: DecodePart): Promise<Decoded | undefined> {
   if (!base64 || base64.length % 4 !== 0 || /[^A-Za-z0-9+/=]/.test(base64)) return undefined;
   const { value, format, chosen, problems } = await decode(Buffer.from(base64, "base64"));
@@ -33,7 +36,10 @@ const RQ_FIELDS: readonly string[] = ["exc_string", "return_value"];
 /** Whether the entries of a Redis stream have packed fields. RQ keeps the results of each job in one. */
 export const hasPackedFields = ({ name }: ValueSource): boolean => name.includes("rq:results:");
 
-/** The content of the packed fields of such an entry, by name. @param fields names and values in turn */
+/**
+ * The content of the packed fields of such an entry, by name.
+ * @param fields The names and values, alternating.
+ */
 export async function unpackFields(
   fields: readonly Buffer[],
   decode: DecodePart,

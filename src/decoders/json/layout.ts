@@ -4,7 +4,7 @@
 export const KIND = { text: 1, escaped: 2, number: 4, boolean: 8, null: 16, object: 32, list: 64 } as const;
 export const ANY_KIND = 127;
 
-/** The state of a record with escapes, NaN or spaces in a nested value: it is shown with other punctuation. */
+/** The state of a record with escapes, NaN or spaces in a nested value. It is shown with other punctuation. */
 export const LOOSE = 1;
 /** The state of a record that is left to the parser. Its members are not valid. */
 export const UNUSUAL = 2;
@@ -14,10 +14,10 @@ export const MAX_INPUT_BYTES = 1024 * 1024;
 export const MAX_DEPTH = 64;
 
 export const MAX_RECORDS = 8_192;
-/** Max records times kept members of one run. */
+/** The limit for one run, as the number of records times the number of kept members. */
 export const MAX_CELLS = 256 * 1024;
 export const MAX_PLAN_BYTES = 1024 * 1024;
-/** Entries of the table that finds duplicate names. */
+/** The number of entries in the table that finds duplicate names. */
 export const SEEN_ENTRIES = 1 << 17;
 /** Names that collide more often leave their record to the parser, so that the time stays linear. */
 export const MAX_PROBES = 64;
@@ -47,7 +47,7 @@ export const NOTE = { cell: 0, start: 1, end: 2, facts: 3, length: 4 } as const;
 export const [DEPTH_SHIFT, RECORD_SHIFT] = [7, 18];
 
 let used = 0;
-/** Each region has spare bytes at its end, since vectors read ahead. */
+/** Reserves a region, and returns its address. Each region has spare bytes at its end, since vectors read ahead. */
 function reserve(bytes: number): number {
   const start = used;
   used += bytes + 64;

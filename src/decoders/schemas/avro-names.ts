@@ -12,7 +12,7 @@ export const qualified = (name: string, namespace: string): string =>
 
 export const parseNamespace = (name: string): string => name.slice(0, Math.max(0, name.lastIndexOf(".")));
 
-/** Undefined unless this defines a record, enum or fixed. */
+/** The full name that a record, enum or fixed defines; undefined for other types. */
 export function definedName({ type, name, namespace }: AvroDefinition, outer: string): string | undefined {
   if (typeof type !== "string" || !NAMED.test(type) || typeof name !== "string") return undefined;
   return qualified(name, typeof namespace === "string" ? namespace : outer);

@@ -16,7 +16,7 @@ export const haveSameText = (one: Schema, other: Schema): boolean =>
 const toEssence = (schema: Schema): string =>
   schema.type === "PROTOBUF" ? listProtoTokens(layOutForDiff(schema)).join(" ") : layOutForDiff(schema);
 
-/** JSON gets a fixed layout and order of keys. A text that cannot be parsed stays as it is. */
+/** Formats a schema for a diff. JSON gets a fixed layout and order of keys. A text that cannot be parsed stays as it is. */
 export function layOutForDiff({ type, text }: Schema): string {
   try {
     if (type === "PROTOBUF") return laidOut({ type, text });
@@ -28,7 +28,7 @@ export function layOutForDiff({ type, text }: Schema): string {
   }
 }
 
-/** People expect these at the top. The other keys follow in alphabetical order. */
+/** The keys that people expect at the top. The other keys follow in alphabetical order. */
 const FIRST_KEYS = ["$schema", "$id", "title", "name", "type"];
 
 function sortKeys(value: unknown, depth = 0): unknown {

@@ -8,9 +8,9 @@ import { outlineSchema, type SchemaOutline } from "./schema-outline";
 import { MAX_IMPORTS } from "./workspace-index";
 
 /**
- * Reads a schema with the tree of its imports, as a registry needs it. Decoding uses a flat list instead.
- * Rejects with a `Failure` that names the file at fault.
- * @param content the text of the file itself, which may be unsaved
+ * Reads a schema with the tree of its imports, as a registry needs it. Decoding uses a flat list instead. Rejects with
+ * a `Failure` that names the file at fault.
+ * @param content The text of the file itself, which may be unsaved.
  */
 export const readLocalSchema = (
   path: string,
@@ -19,7 +19,7 @@ export const readLocalSchema = (
   signal: AbortSignal,
 ): Promise<LocalSchema> => new ImportReader(files, signal).read(path, content, []);
 
-/** Registries have these themselves, so a copy in the workspace must not become a subject. */
+/** The imports that registries have built in. A copy in the workspace must not become a subject. */
 const BUILT_IN = /^(google\/(protobuf|type)\/|confluent\/(meta\.proto$|type\/)|https?:\/\/json-schema\.org\/)/;
 
 class ImportReader {
@@ -33,7 +33,7 @@ class ImportReader {
     this.loader = new SchemaLoader(files);
   }
 
-  /** @param importers the files that have led here, the outermost first */
+  /** @param importers The files that have led here, the outermost first. */
   async read(path: string, content: string, importers: readonly string[]): Promise<LocalSchema> {
     const known = this.known.get(path);
     if (known) return known;

@@ -1,16 +1,16 @@
 import { text } from "../../core/text";
 import { DecodeError, nestedTooDeeply } from "../budget";
 
-/** What a .proto file defines, as far as its values need it. */
+/** The definitions of a .proto file that are needed to read and write its values. */
 export interface ProtoFile {
   readonly package: string;
-  /** true: fields without a label are 0 or empty where they are not in the bytes (proto3) */
+  /** True if a field without a label is 0 or empty when the bytes lack it, as in proto3. */
   readonly implicit: boolean;
-  /** true: `features.message_encoding` makes groups of its message fields */
+  /** True if `features.message_encoding` makes groups of its message fields. */
   readonly delimited?: boolean;
-  /** true: repeated numbers are written as one field, the default of proto3 and of editions */
+  /** True if repeated numbers are written as one field, the default of proto3 and of editions. */
   readonly packed?: boolean;
-  /** true: its enums may hold any number, the default of proto3 and of editions */
+  /** True if its enums may hold any number, the default of proto3 and of editions. */
   readonly open?: boolean;
   readonly imports: readonly string[];
   readonly messages: readonly ProtoMessage[];
@@ -23,52 +23,52 @@ export interface ProtoMessage {
   readonly fields: readonly ProtoField[];
   readonly messages: readonly ProtoMessage[];
   readonly enums: readonly ProtoEnum[];
-  /** true: the entry of a map, which Apicurio and Glue write out as a message */
+  /** True for the entry of a map, which Apicurio and Glue write out as a message. */
   readonly isMapEntry?: boolean;
 }
 
 export interface ProtoField {
   readonly name: string;
   readonly number: number;
-  /** `int32`, or the name of a message or an enum as it stands there: seen from the message around it */
+  /** A scalar type such as `int32`, or the name of a message or enum as it is written, relative to the enclosing message. */
   readonly type: string;
   readonly label?: "optional" | "required" | "repeated";
-  /** the type of the keys of a map; `type` is that of its values */
+  /** The type of the keys of a map; `type` is that of its values. */
   readonly key?: string;
   readonly oneof?: string;
-  /** the field's own `features.field_presence`, which overrides `implicit` of the file */
+  /** The field's own `features.field_presence`, which overrides `implicit` of the file. */
   readonly implicit?: boolean;
-  /** true for a group; overrides `delimited` of the file. Only writers need it, since the tag tells readers. */
+  /** True for a group. It overrides `delimited` of the file. Only writers need it, since the tag tells readers. */
   readonly delimited?: boolean;
-  /** overrides `packed` of the file */
+  /** The field's own setting, which overrides `packed` of the file. */
   readonly packed?: boolean;
 }
 
 export interface ProtoEnum {
   readonly name: string;
-  /** the first name of each number */
+  /** The first name of each number. */
   readonly values: ReadonlyMap<number, string>;
-  /** the number of each name, including the aliases */
+  /** The number of each name, including the aliases. */
   readonly numbers: ReadonlyMap<string, number>;
-  /** overrides `open` of the file */
+  /** The enum's own setting, which overrides `open` of the file. */
   readonly open?: boolean;
 }
 
 /** Fields that are added to a message of another file. */
 export interface ProtoExtension {
   readonly of: string;
-  /** where names of its types are looked up from */
+  /** The scope in which the names of its types are resolved. */
   readonly scope: string;
   readonly fields: readonly ProtoField[];
 }
 
-/** Reads the text of a .proto file of any syntax. @throws {DecodeError} with the line that does not fit */
+/** Parses a .proto file of any syntax. Throws a `DecodeError` that names the line of an error. */
 export const parseProto = (schema: string): ProtoFile => new Parser(schema).file();
 
 type Building<T> = { -readonly [K in keyof T]: T[K] extends readonly (infer Item)[] ? Item[] : T[K] };
 
 const MAX_DEPTH = 50;
-/** Spaces and comments, then a name, a number, a quoted text, a single sign, or the end: something always fits. */
+/** Matches spaces and comments, and then a name, a number, a string, a single sign or the end. It always matches. */
 const TOKEN =
   /(?:\s+|\/\/[^\r\n]*|\/\*[\s\S]*?(?:\*\/|$))*(\.?[A-Za-z_][\w.]*|\.?\d[\w.]*|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|\S|$)/y;
 
@@ -86,11 +86,11 @@ const PACKED = /[[,] packed = (\w+)/;
 type Features = Pick<ProtoField, "implicit" | "delimited" | "packed" | "label"> & Pick<ProtoEnum, "open">;
 
 class Parser {
-  /** the next token; empty at the end */
+  /** The next token. It is empty at the end. */
   private token = "";
-  /** where it ends */
+  /** The offset at which the next token ends. */
   private at = 0;
-  /** collects tokens during `featuresIn` */
+  /** The tokens that are skipped during `featuresIn`. */
   private skipped: string[] | undefined;
   private readonly extensions: ProtoExtension[] = [];
 
@@ -195,7 +195,7 @@ class Parser {
     this.extensions.push({ of, scope, fields: named });
   }
 
-  /** A field, or what else may stand among fields and says nothing of the values. */
+  /** Reads a field, or skips a statement among the fields that does not affect values. */
   private field(
     first: string,
     scope: string,
@@ -228,7 +228,7 @@ class Parser {
     this.expect(";");
   }
 
-  /** `= 1`, with its options */
+  /** Reads a number such as `= 1`, with its options. */
   private number(): Features & { readonly number: number } {
     this.expect("=");
     const sign = this.skips("-") ? -1 : 1;
@@ -270,7 +270,7 @@ class Parser {
     this.next();
   }
 
-  /** Skips what stands between brackets, with them. */
+  /** Skips a pair of brackets and their content. */
   private block(): void {
     let depth = 0;
     do {
@@ -290,7 +290,7 @@ class Parser {
     if (!this.skips(token)) throw this.error();
   }
 
-  /** Gives the next token and goes on to the one behind it. */
+  /** Returns the next token, and advances past it. */
   private next(): string {
     const { token } = this;
     if (!token) throw this.error();

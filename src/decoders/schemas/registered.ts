@@ -17,18 +17,18 @@ import { laidOut } from "./schema-layout";
 import { defaultSubject, withoutContext } from "./subjects";
 import { type NamedSchema, namedMessage, unpacked } from "./wire-format";
 
-/** A value, and the name of what it is in its schema: `shop.Order`. */
+/** A value, and the name of its type in the schema, such as `shop.Order`. */
 export interface RegisteredValue {
   readonly name: string;
   readonly value: Decoded;
-  /** why a part of the value was not decoded */
+  /** Why a part of the value was not decoded. */
   readonly problem?: Omit<DecodingProblem, "format">;
 }
 
 export interface ReadOptions extends Pick<ExternalTypes, "find"> {
-  /** the Protobuf message that a rule names, which overrides that of the frame */
+  /** The Protobuf message that a rule names, which overrides that of the frame. */
   readonly message?: string;
-  /** true: the schema is known to be the right one, so bytes after an Avro value do not hide the value */
+  /** True if the schema is known to be the right one, so bytes after an Avro value do not hide the value. */
   readonly keepsTrailing?: boolean;
 }
 
@@ -36,7 +36,7 @@ type ReadRegistered = (named: NamedSchema, budget: Budget, options: ReadOptions)
 
 const known = new WeakMap<RegisteredSchema, ReadRegistered>();
 
-/** Reads what stands behind the name of a schema. The schema is compiled once. */
+/** Decodes the body of a value that names its schema. The schema is compiled once. */
 export function decodeRegistered(
   schema: RegisteredSchema,
   named: NamedSchema,
@@ -49,7 +49,7 @@ export function decodeRegistered(
 
 const bytesSchemas = new WeakMap<RegisteredSchema, boolean>();
 
-/** For the Avro schema `"bytes"`, Confluent's serializers write the bytes themselves, without Avro's length. */
+/** Whether a value lacks Avro's length prefix, which Confluent's serializers omit for the schema `"bytes"`. */
 export const hasRawBytes = (schema: RegisteredSchema, writer: NamedSchema["writer"] | undefined): boolean =>
   writer === "confluent" &&
   schema.type === "AVRO" &&
@@ -68,13 +68,16 @@ function withLength(bytes: Uint8Array): Uint8Array {
 
 const fingerprints = new WeakMap<RegisteredSchema, string>();
 
-/** As the single-object encoding names an Avro schema; empty for other schemas. */
+/** The fingerprint by which the single-object encoding names an Avro schema. It is empty for other schemas. */
 export const computeFingerprint = (schema: RegisteredSchema): string =>
   getOrCreate(fingerprints, schema, () =>
     schema.type === "AVRO" ? avroFingerprint(parsed(schema), collectReferences(schema).map(parsed)) : "",
   );
 
-/** The schema for a person who asks what a value was read with. @param name as `decodeRegistered` gives it */
+/**
+ * The schema of a value, as it is shown to users.
+ * @param name The name that `decodeRegistered` has returned.
+ */
 export function schemaText(schema: RegisteredSchema, name: string, source: ValueSource): SchemaText {
   const { type, id, file } = schema;
   const language = type === "PROTOBUF" ? "proto" : "json";
@@ -90,7 +93,7 @@ function findVersion({ subjects }: RegisteredSchema, name: string, source: Value
 
 const texts = new WeakMap<RegisteredSchema, string>();
 
-/** Laid out once: each record of a topic names the same schema. */
+/** The formatted text of a schema. It is cached, since the records of a topic name the same schema. */
 function legible(schema: RegisteredSchema): string {
   return getOrCreate(texts, schema, () => laidOut(schema));
 }
@@ -160,7 +163,7 @@ function withTrailing(name: string, read: Decoded, at: number, trailing: Uint8Ar
   return { name, value, problem: { why, at } };
 }
 
-/** All schemas that one refers to, each behind those that it needs itself. */
+/** All schemas that a schema refers to, each after those that it needs itself. */
 export function collectReferences(schema: RegisteredSchema, found = new Set([schema])): readonly RegisteredSchema[] {
   return [...schema.references.values()].flatMap((other) => {
     if (found.has(other)) return [];
@@ -171,7 +174,7 @@ export function collectReferences(schema: RegisteredSchema, found = new Set([sch
 
 const parsed = (schema: RegisteredSchema): unknown => parseSchemaJson(schema.text);
 
-/** `shop.Order`, or `array` */
+/** The name of a schema's type, such as `shop.Order` or `array`. */
 function formatSchemaName(schema: unknown): string {
   if (typeof schema === "string") return schema;
   if (Array.isArray(schema)) return "union";

@@ -10,12 +10,12 @@ export interface SchemaMatch {
 
 interface CachedMatch extends SchemaMatch {
   readonly topic: string;
-  /** set if the match depends on the record's headers; "" if they name no topic */
+  /** The topic that the record's headers name, or "" if they name none. It is set only if the match depends on them. */
   readonly origin?: string;
 }
 
 const MAX_CACHED_MATCHES = 1_000;
-/** versions of a subject that are tried for a value without a schema ID */
+/** The most versions of a subject that are tried for a value without a schema ID. */
 export const MAX_VERSIONS = 20;
 
 /** Finds the schema that an ID means in a topic. Each context of a registry counts its own IDs. */
@@ -79,5 +79,5 @@ function unlessNotFound(error: unknown): undefined {
   return undefined;
 }
 
-/** A registry with access control denies subjects that do not exist. */
+/** Ignores the error for a missing subject. A registry with access control denies subjects that do not exist. */
 const unlessAbsent = (error: unknown): undefined => (hasCode(error, "denied") ? undefined : unlessNotFound(error));

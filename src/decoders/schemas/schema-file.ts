@@ -7,9 +7,12 @@ import { parseProto } from "./proto-text";
 import { parseSchemaJson } from "./schema-json";
 import { detectSchemaType, fileSchema, MAX_IMPORTS, type SchemaSources, WorkspaceIndex } from "./workspace-index";
 
-/** Files of schemas, by paths as rules write them: relative to the folders of the workspace. */
+/** The schema files of the workspace. Paths are relative to its folders, as rules write them. */
 export interface SchemaFiles {
-  /** What is in the file now; undefined where there is none. It is asked for each value, and best kept until the file changes. */
+  /**
+   * Reads the current content of a file; undefined if it does not exist. It is called for each value, so cache the
+   * result until the file changes.
+   */
   read(path: string, signal: AbortSignal): Promise<string | undefined>;
   /** All .avsc and .proto files. Returns the same object until one of them changes. */
   all?(signal: AbortSignal): Promise<SchemaSources>;
@@ -31,7 +34,7 @@ export class SchemaLoader {
     return WorkspaceIndex.of((await this.files?.all?.(signal)) ?? NO_SOURCES, signal);
   }
 
-  /** @throws {DecodeError} if the file is missing or is not a schema */
+  /** Loads a schema with its imports. Rejects with a `DecodeError` if the file is missing or is not a schema. */
   async load(path: string, signal: AbortSignal): Promise<RegisteredSchema> {
     const source = await this.files?.read(path, signal);
     if (source === undefined) throw new DecodeError(text("{0} was not found in this workspace.", path));
@@ -53,7 +56,10 @@ export class SchemaLoader {
     return names;
   }
 
-  /** Missing imports are left out: build tools supply many, and most of those only define options. */
+  /**
+   * Reads the imports of a file. Missing ones are left out: build tools supply many, and most of those only define
+   * options.
+   */
   private async resolve(path: string, names: readonly string[], signal: AbortSignal): Promise<SchemaSources> {
     if (detectSchemaType(path) === "AVRO") return (await this.index(signal)).withAvroTypes(names, path);
     const found = new Map<string, string>();
@@ -69,7 +75,10 @@ export class SchemaLoader {
     return found;
   }
 
-  /** An import path begins at the file's folder, at one above it, or at the root of another module. */
+  /**
+   * Finds the file of an import. An import path begins at the file's folder, at one above it, or at the root of another
+   * module.
+   */
   async locateImport(from: string, name: string, signal: AbortSignal): Promise<string | undefined> {
     const folders = from.split("/");
     while (folders.pop() !== undefined) {

@@ -2,14 +2,14 @@ import { text } from "../../core/text";
 import { DecodeError } from "../budget";
 import { parseJson } from "../values/json";
 
-/** Unclosed strings and comments match too, which keeps the scan linear. */
+/** Matches a string or a comment. Unclosed ones match too, which keeps the scan linear. */
 const STRING_OR_COMMENT = /"[^"\\]*(?:\\.[^"\\]*)*"?|\/\/.*|\/\*[\s\S]*?(?:\*\/|$)/g;
 
 /** Replaces each line of a comment with a space, so that line numbers stay the same. */
 export const stripComments = (source: string): string =>
   source.replace(STRING_OR_COMMENT, (match) => (match.startsWith('"') ? match : match.replace(/.+/g, " ")));
 
-/** JSON with comments, which Avro's Java parser accepts. @throws {DecodeError} with the line of a syntax error */
+/** Parses JSON with comments, as Avro's Java parser does. Throws a `DecodeError` with the line of a syntax error. */
 export function parseSchemaJson(source: string): unknown {
   const json = stripComments(source.replace(/^\ufeff/, ""));
   try {
@@ -20,7 +20,7 @@ export function parseSchemaJson(source: string): unknown {
 }
 
 const STRING_COMMENT_OR_NUMBER = new RegExp(`${STRING_OR_COMMENT.source}|-?\\d+(?:\\.\\d+)?(?:[eE][+-]?\\d+)?`, "g");
-/** characters of a number that a double always keeps */
+/** The most characters of a number that a double always keeps exactly. */
 const MAX_EXACT_LENGTH = 15;
 
 /** Like `parseSchemaJson`, but a number that JSON.parse might round becomes an object that `stringifyExact` restores. */
@@ -35,7 +35,7 @@ export const parseExactSchemaJson = (source: string): unknown =>
 export const stringifyExact = (value: unknown): string =>
   JSON.stringify(value).replace(/\{"\\u0000":"([-+.\deE]+)"\}/g, "$1");
 
-/** JSON.parse omits the position for some errors. */
+/** Finds the line of a syntax error, since `JSON.parse` omits the position of some errors. */
 function errorLine(json: string): number {
   try {
     parseJson(json);

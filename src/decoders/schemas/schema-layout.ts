@@ -4,7 +4,7 @@ import { parseJson } from "../values/json";
 import { isDescriptor, readProto } from "./proto-descriptor";
 import { writeProto } from "./proto-writer";
 
-/** The text of a schema for people: registries store JSON on one line, and Protobuf also as a base64 descriptor. */
+/** Formats a schema for display. Registries store JSON on one line, and Protobuf also as a base64 descriptor. */
 export function laidOut({ type, text }: Pick<RegisteredSchema, "type" | "text">): string {
   if (type === "PROTOBUF") return isDescriptor(text) ? writeProto(readProto(text)) : text;
   try {

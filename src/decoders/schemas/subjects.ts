@@ -6,17 +6,20 @@ import { headerValue } from "./wire-format";
 /** The subject under the default TopicNameStrategy. */
 export const defaultSubject = ({ name, role }: ValueSource, topic = name): string => `${topic}-${role}`;
 
-/** `:.eu:stock-value` is the subject `stock-value` in the context `.eu`. */
+/** Removes the context from a subject: `:.eu:stock-value` becomes `stock-value`. */
 export const withoutContext = (subject: string): string => subject.replace(/^:\.[^:]*:/, "");
 
-/** `:.eu:` of `:.eu:stock-value` */
+/** The context of a subject, such as `:.eu:` in `:.eu:stock-value`. It is empty if there is none. */
 export const parseContext = (subject = ""): string => /^:\.[^:]*:/.exec(subject)?.[0] ?? "";
 
-/** A reference without a context is in that of the schema that has it. */
+/** Qualifies the subject of a reference. One without a context is in that of the referring schema. */
 export const inContext = (context: string, subject: string): string =>
   parseContext(subject) ? subject : context + subject;
 
-/** "possible": the subjects are unknown or name no topic, as under RecordNameStrategy. */
+/**
+ * Whether a schema's subjects belong to a topic. It is "possible" if they are unknown or name no topic, as under
+ * RecordNameStrategy.
+ */
 export type SubjectFit = "own" | "possible" | "foreign";
 
 export function subjectFit(

@@ -8,24 +8,30 @@ import type { MessageSelector } from "./proto-types";
 
 /** A key or a value whose writer named its schema. */
 export interface NamedSchema {
-  /** whose serializers write like this: Confluent's (as most do), Apicurio's own, those of AWS Glue, or Avro's own */
+  /** The serializers whose framing this is: Confluent's (which most use), Apicurio's, those of AWS Glue, or Avro's own. */
   readonly writer: "confluent" | "apicurio" | "glue" | "single-object" | "none";
-  /** a number, a GUID or a fingerprint as text, or `globalId 9`: Apicurio's own numbers are others than those of Confluent's protocol */
+  /**
+   * The schema's ID: a number, a GUID or fingerprint as text, or `globalId 9`. The last form is for Apicurio's own
+   * numbers, which differ from those of Confluent's protocol.
+   */
   readonly id: number | string;
-  /** what was encoded with the schema, and where it begins in the whole */
+  /** The bytes that were encoded with the schema. They start at the offset `begin` of the whole value. */
   readonly body: Uint8Array;
   readonly begin: number;
-  /** true: the body is compressed, as zlib does */
+  /** True if the body is compressed with zlib. */
   readonly compressed?: boolean;
-  /** of Protobuf, where a header names the message; otherwise it stands in front of the body */
+  /** The Protobuf message, if a header names it. Otherwise the start of the body does. */
   readonly message?: Uint8Array;
-  /** true: a header says that the body is in Avro's JSON encoding */
+  /** True if a header says that the body is in Avro's JSON encoding. */
   readonly isJson?: boolean;
 }
 
 export const unframed = (body: Uint8Array): NamedSchema => ({ writer: "none", id: "", body, begin: 0 });
 
-/** A crafted record has half a million headers: only those of the right length are read. */
+/**
+ * The value of the last header with this name. Only names of the right length are read, since a crafted record can have
+ * half a million headers.
+ */
 export const headerValue = (headers: ValueSource["headers"], name: string): Uint8Array | undefined =>
   headers?.findLast(({ key }) => key.length === name.length && utf8(key) === name)?.value ?? undefined;
 
@@ -58,7 +64,7 @@ const APICURIO = [
   ["contentId", Number],
 ] as const;
 
-/** Eight bytes are a number rather, where they would name a larger one: a time of today would name the schema 107,000. */
+/** Eight bytes that would name a larger ID are taken for a number. A current timestamp would name the schema 107,000. */
 const MAX_ID_IN_EIGHT_BYTES = 50_000;
 
 /**
@@ -110,11 +116,14 @@ function inFront(bytes: Uint8Array): NamedSchema | undefined {
   return isRandom ? { writer: "glue", id, compressed: compression === 5, ...from(18) } : undefined;
 }
 
-/** A GUID is an MD5 hash. This excludes text and padded numbers, and about one GUID in 200,000. */
+/**
+ * Whether bytes may be a GUID, which is an MD5 hash. This excludes text and padded numbers, and about one GUID in
+ * 200,000.
+ */
 const looksLikeHash = (bytes: Uint8Array): boolean =>
   bytes.filter((byte) => byte === 0).length < 4 && bytes.filter((byte) => byte < 0x20 || byte > 0x7e).length > 1;
 
-/** The same with a body that can be read. */
+/** Decompresses the body, if it is compressed. */
 export function unpacked(named: NamedSchema, budget: Budget): NamedSchema {
   if (!named.compressed) return named;
   // Not `decompress`: every system imports this file, and would then load seek-bzip.
@@ -145,10 +154,13 @@ export function namedMessage(named: NamedSchema): NamedMessage {
   return message ? { which, body, begin } : { which, body: body.subarray(reader.at), begin: begin + reader.at };
 }
 
-/** messages inside one another at most */
+/** The deepest nesting of messages that a path may name. */
 const MAX_PATH_LENGTH = 50;
 
-/** A place as numbers: `00` is the first message, `02 02` the second, `04 02 00` the first inside the second. */
+/**
+ * Reads the position of a message in its file: `00` is the first message, `02 02` the second, `04 02 00` the first
+ * inside the second.
+ */
 export function readMessagePath(reader: Reader): readonly number[] {
   const { at } = reader;
   const length = reader.size(reader.zigzag());
@@ -156,7 +168,7 @@ export function readMessagePath(reader: Reader): readonly number[] {
   return length ? Array.from({ length }, () => reader.size(reader.zigzag())) : [0];
 }
 
-/** Apicurio's serializer puts a message with the name in front: `07 0a 05 Money`. */
+/** Reads the name that Apicurio's serializer puts before the body, as a message of its own: `07 0a 05 Money`. */
 function withNameInFront({ body, begin }: NamedSchema): NamedMessage | undefined {
   const end = (body[0] ?? 0) + 1;
   if (body[1] !== 0x0a || body[2] !== end - 3 || end > body.length) return undefined;

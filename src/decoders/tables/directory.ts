@@ -20,20 +20,20 @@ import { explainTruncation, type Part, Parts, skip } from "./parts";
 import { RowBudget } from "./row-budget";
 import { openFirstPart } from "./text/shared-options";
 
-/** files that are kept open: each may hold some megabytes */
+/** The most files that are kept open. Each may hold some megabytes. */
 const MAX_OPEN_FILES = 3;
-/** rows per read while those before a damage are counted */
+/** The rows in one read, while the rows before a damaged part are counted. */
 const COUNT_ROWS = 10_000;
-/** Max starts of one scan in a file whose columns keep growing. */
+/** The most starts of one scan in a file whose columns keep growing. */
 const MAX_STARTS = 8;
 
 /** A part by its index, and the number of rows before it. */
 const START = { index: 0, before: 0 };
 
 /**
- * Opens what Spark or Hive writes: a directory of files, maybe in folders such as `day=2026-01-02`, as one table. Folders
- * and files are looked into when a row is wanted of them. Delta Lake and Iceberg tables give their current snapshot,
- * and the sink of a streaming query gives its committed files.
+ * Opens what Spark or Hive writes: a directory of files, maybe in folders such as `day=2026-01-02`, as one table.
+ * Folders and files are read only when their rows are needed. Delta Lake and Iceberg tables give their current
+ * snapshot, and the sink of a streaming query gives its committed files.
  */
 export async function openDirectory(
   files: Files,
@@ -69,7 +69,7 @@ class DirectoryTable implements Table {
   private readonly ahead: FilesAhead;
   /** The first readable file. */
   model: Table | undefined;
-  /** where the last page ended, so that the next one need not go through all earlier parts */
+  /** Where the last page ended, so that the next one need not go through all earlier parts. */
   private position = START;
 
   constructor(
@@ -144,7 +144,7 @@ class DirectoryTable implements Table {
     ];
   }
 
-  /** Opens the first file that can be read: it says what the others should look like. */
+  /** Opens the first readable file, which is the model for the others. */
   async begin(signal: AbortSignal): Promise<void> {
     const { parts, isSnapshot, commit } = this.plan;
     let gaps: readonly Gap[] = [];
@@ -169,7 +169,7 @@ class DirectoryTable implements Table {
     const rows: Row[] = [];
     const gaps: Gap[] = [];
     const budget = new RowBudget();
-    /** the rows whose own file has reported a gap */
+    /** The rows whose own file has reported a gap. */
     const doubtful = new Set<Row | undefined>();
     const page = (end: boolean): Rows => {
       const found = rowPage(rows, end, ...parts.gaps, ...mergeGaps(gaps));
@@ -192,7 +192,7 @@ class DirectoryTable implements Table {
     }
   }
 
-  /** Stops where a part was skipped, or ends without a known number of rows: `rows` accounts for both. */
+  /** The scan stops where a part was skipped, or ends without a known number of rows: `rows` accounts for both. */
   async *scan(request: ScanRequest, signal: AbortSignal): AsyncGenerator<Batch> {
     const { parts } = this.plan;
     let { first } = request;
@@ -273,7 +273,7 @@ class DirectoryTable implements Table {
     }
   }
 
-  /** A damaged file ends where the damage begins, and does not stand in the way of the others. */
+  /** Reads rows of one file. A damaged file ends where the damage begins, so that the others can still be read. */
   private async read(
     part: Part,
     first: number,
@@ -329,7 +329,7 @@ class DirectoryTable implements Table {
     return file ?? this.fileAfter(index + 1, signal);
   }
 
-  /** Undefined if the file is empty or skipped. */
+  /** Opens the file of a part. Returns undefined if the file is empty or skipped. */
   private async open(part: Part, signal: AbortSignal): Promise<OpenFile | undefined> {
     if (part.skipped && part.rows === 0) return undefined;
     try {
@@ -373,7 +373,10 @@ class DirectoryTable implements Table {
   }
 }
 
-/** Each file limits its own page, but a page of the directory may span hundreds of files. */
+/**
+ * Adds rows to the budget, and returns whether it is full. Each file limits its own page, but a page of the directory
+ * may span hundreds of files.
+ */
 function fills(budget: RowBudget, { rows }: Rows): boolean {
   for (const row of rows) budget.take(row);
   return budget.isFull;

@@ -5,7 +5,7 @@ import type { Table } from "../table";
 export const lacksHeader = ({ format, textOptions }: Table): boolean =>
   format.includes("csv") && !(textOptions?.hasHeader ?? textOptions?.detected?.hasHeader);
 
-/** What a log, YAML or XML has, and the names of columns do not. */
+/** Syntax that occurs in logs, YAML and XML, but not in the names of columns. */
 const SYNTAX = /[=<{]|:(?:\s|$)/;
 
 /** Whether a table is any text that was read as CSV. A value in it may have commas and several lines. */

@@ -1,11 +1,14 @@
-/** The text of a stream that holds one text, as Spring writes names of keys: `ac ed 00 05 74 00 07 …`. Undefined for others. */
+/**
+ * Reads a serialized Java string, as Spring writes the names of keys: `ac ed 00 05 74 00 07 …`. Returns undefined for
+ * other bytes.
+ */
 export function javaString(bytes: Uint8Array): string | undefined {
   if (bytes[0] !== 0xac || bytes[1] !== 0xed || bytes[2] !== 0 || bytes[3] !== 5 || bytes[4] !== 0x74) return undefined;
   if (bytes.length !== 7 + (bytes[5] ?? 0) * 256 + (bytes[6] ?? 0)) return undefined;
   return modifiedUtf8(bytes.subarray(7));
 }
 
-/** As Java writes text: NUL is two bytes, and what lies beyond the first 65,536 characters is two times three. */
+/** Decodes Java's modified UTF-8, in which NUL has two bytes, and a character beyond U+FFFF has six. */
 export function modifiedUtf8(bytes: Uint8Array): string | undefined {
   let text = "";
   for (let at = 0; at < bytes.length; ) {

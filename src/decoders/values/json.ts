@@ -3,7 +3,7 @@ import { type Decoded, exactInteger, NumberLiteral } from "../../core/values/dec
 import { Budget, type DecodeError, doesNotFit, endsEarly } from "../budget";
 import { type Entries, withEntry } from "./entries";
 
-/** JSON with every digit: where a double would write a number differently, it is a bigint or a `Decimal`. */
+/** Decodes JSON without losing digits. A number that a double would write differently becomes a `bigint` or a `Decimal`. */
 export function decodeJson(bytes: Uint8Array, budget = new Budget()): Decoded {
   const text = utf8(bytes);
   if (text === undefined) throw doesNotFit(firstInvalid(bytes));
@@ -12,10 +12,10 @@ export function decodeJson(bytes: Uint8Array, budget = new Budget()): Decoded {
 
 export const parseJson = (text: string, budget = new Budget()): Decoded => new Tokens(text, budget, WORDS).whole();
 
-/** Also reads `NaN` and `Infinity`, which Python writes although JSON lacks them. */
+/** Parses JSON that may have `NaN` and `Infinity`, as Python writes it. */
 export const parseNonFiniteJson = (text: string): Decoded => new Tokens(text, new Budget(), NON_FINITE_WORDS).whole();
 
-/** Where the first byte stands that is not UTF-8. */
+/** The offset of the first byte that is not valid UTF-8. */
 function firstInvalid(bytes: Uint8Array): number {
   const text = new TextDecoder("utf-8", { ignoreBOM: true }).decode(bytes);
   return Buffer.byteLength(text.slice(0, text.indexOf("\ufffd")));
@@ -46,9 +46,9 @@ const NAMES: string[] = Array(1_024).fill("");
 /** V8 stores a longer name as a view, which would keep its whole text in memory. */
 const MAX_CACHED_NAME = 12;
 
-/** digits that a double always keeps */
+/** The most digits that a double always keeps exactly. */
 const DIGITS_EXACT = 15;
-/** digits of a number that is worth a bigint: making one of millions takes minutes */
+/** The most digits that are converted to a `bigint`. Converting millions takes minutes. */
 const MAX_DIGITS = 1_000;
 const POWERS = Array.from({ length: DIGITS_EXACT + 1 }, (_, power) => 10 ** power);
 

@@ -5,9 +5,9 @@ import type { Field } from "./fields";
 import { compileLiteral } from "./literal";
 import { seenFields } from "./seen-fields";
 
-/** Items whose field names are collected for a suggestion, unless all fields are found earlier. */
+/** The number of items whose field names are collected for a suggestion, unless all fields are found earlier. */
 export const SAMPLES = 200;
-/** Max names that a suggestion is chosen from. */
+/** The most names that a suggestion is chosen from. */
 const MAX_NAMES = 2_000;
 
 /**
@@ -46,9 +46,9 @@ const isChecked = ({ part }: Field, literal: SearchLiteral | undefined): boolean
   !literal || (!literal.inAnyBytes && part !== undefined && (part === "headers" || literal.parts.includes(part)));
 
 class AbsentFields {
-  /** the fields that were not found yet, each with a finder for bytes that occur in every plain text that has it */
+  /** The fields that were not found yet, each with a finder for bytes that occur in every plain text that has it. */
   readonly absent = new Map<Field, SearchLiteral["next"] | undefined>();
-  /** the fields that some item certainly lacks. Items that cannot be decoded prove nothing. */
+  /** The fields that some item certainly lacks. Items that cannot be decoded prove nothing. */
   private readonly lacked = new Set<Field>();
   private readonly names = new Set<string>();
   private samples = 0;
@@ -90,7 +90,10 @@ class AbsentFields {
     for (const name of await seenFields([item])) this.names.add(name);
   }
 
-  /** @param hasHits true: the absence may be intended, as in `not value.error`, so only a likely typo is reported */
+  /**
+   * Names the fields that no item has.
+   * @param hasHits With hits, the absence may be intended, as in `not value.error`, so only a likely typo is reported.
+   */
   explain(hasHits: boolean): Text | undefined {
     const written = new Set([...this.absent.keys()].flatMap((field) => (this.lacked.has(field) && field.name) || []));
     const sentences = [...written].flatMap((name) => {

@@ -43,7 +43,10 @@ const findLongest = (pieces: readonly string[]): string => pieces.reduce((a, b) 
 /** The longest text that every match of a pattern contains, in lower case. */
 export const findFixedText = (pattern: string): string => findLongest(pattern.trim().toLowerCase().split(/[*?]/));
 
-/** Finders of which one finds something in every text whose lower case contains `fixed`. Undefined if there are none. */
+/**
+ * Compiles finders of which at least one matches every text whose lower case contains `fixed`. Returns undefined if
+ * there are none.
+ */
 export function compileCaselessFinders(fixed: string): readonly Finder[] | undefined {
   const pieces = [""];
   for (const letter of fixed) {

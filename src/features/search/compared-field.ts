@@ -9,11 +9,11 @@ import { isSerialized, readScalar } from "./serialized-scalar";
 import { watchZones } from "./zone-guess";
 
 /**
- * A field as conditions compare it: without the padding of CSV, what JSON or PHP puts around a scalar, or the names that the
- * document of a collection adds.
- * @param operand what the values are compared with. If it is padded itself, the exact cells are meant.
- * @param byValue true: the cells of delimited text are read as numbers in their file's format if the operand is one
- * @param readsNull see `Field.readsNull`
+ * A field as conditions compare it: without the padding of CSV, what JSON or PHP puts around a scalar, or the names
+ * that the document of a collection adds.
+ * @param operand What the values are compared with. If it is padded itself, the exact cells are meant.
+ * @param byValue True if the cells of delimited text are read as numbers in their file's format if the operand is one.
+ * @param readsNull See `Field.readsNull`.
  */
 export function toComparedField(
   field: Field,

@@ -9,11 +9,11 @@ import { isSerialized } from "./serialized-scalar";
 export type Truth = boolean | Undecided;
 
 export interface Condition {
-  /** bytes that every matching item contains */
+  /** Bytes that every matching item contains. */
   readonly literal?: SearchLiteral;
-  /** the fields that it reads */
+  /** The fields that the condition reads. */
   readonly fields: readonly Field[];
-  /** how it is built, for a caller that tests whole columns */
+  /** The structure of the condition, for a caller that tests whole columns. */
   readonly form:
     | ValueTest
     | { readonly not: Condition }
@@ -32,17 +32,17 @@ export interface ValueTest {
 
 /** What a test gives for most values, so that they need not be decoded. */
 export interface Outline {
-  /** for numbers, and text that is a plain decimal number */
+  /** The results for numbers, and for text that is a plain decimal number. */
   readonly number?: Span;
-  /** for times in ISO 8601, as milliseconds since 1970; one without a zone counts as UTC */
+  /** The results for ISO 8601 times, in milliseconds since 1970. A time without a zone counts as UTC. */
   readonly time?: Span;
-  /** whether null passes. Set if the test notes what it meets, and so must not be asked just to find that out. */
+  /** Whether null passes. Set if the test notes what it meets, and so must not be asked just to find that out. */
   readonly passesNull?: boolean;
-  /** whether a list passes by itself, apart from its items. Absent if that depends on the list. */
+  /** Whether a list passes by itself, apart from its items. Absent if that depends on the list. */
   readonly passesList?: boolean;
-  /** the only text that passes */
+  /** The only text that passes. */
   readonly text?: string;
-  /** The values that may pass or be undecided, for a server that filters. Absent: any. */
+  /** The values that may pass or be undecided, for a server that filters. Without it, any value may. */
   readonly candidates?: Candidates;
 }
 
@@ -75,7 +75,7 @@ export const allOf = (conditions: readonly Condition[]): Condition => ({
 
 /**
  * Combines conditions with `or` (true) or `and` (false).
- * @param deciding the result of one operand that decides the whole
+ * @param deciding The result of one operand that decides the whole.
  */
 function combine(conditions: readonly Condition[], deciding: boolean): Condition {
   const [first, second] = conditions;
@@ -104,7 +104,10 @@ function combine(conditions: readonly Condition[], deciding: boolean): Condition
   };
 }
 
-/** Holds if any value of the field passes the test. @param findsInside see `readTested` */
+/**
+ * A condition that holds if any value of the field passes the test.
+ * @param findsInside See `readTested`.
+ */
 export function anyValue(
   field: Field,
   test: (value: Decoded) => Truth,

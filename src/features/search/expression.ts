@@ -34,10 +34,10 @@ const EXPECTATIONS: Readonly<Record<GrammarError["expected"], Text>> = {
 };
 
 /**
- * Reads `value.amount > 100 and (key = "a" or not headers.test)`: paths of fields, `=`, `!=`, `<`, `<=`, `>`, `>=`,
- * `contains`, `is`, `and`, `or`, `not` and brackets. It is interpreted, never run as a program; what it costs is bounded by its
- * length. Throws a `Failure` that names the place where it cannot be read.
- * @param resolve finds the fields of items that are not records, such as the columns of a table
+ * Parses an expression such as `value.amount > 100 and (key = "a" or not headers.test)`. It is interpreted and never
+ * run as code, so its length bounds its cost. Throws a `Failure` if it is too long, or one that names the place of a
+ * syntax error.
+ * @param resolve Finds the fields of items that are not records, such as the columns of a table.
  */
 export function parseExpression(input: string, zone?: TimeZone, resolve = parseField): Condition {
   if (input.length > MAX_EXPRESSION_LENGTH)
@@ -58,7 +58,7 @@ export function parseExpression(input: string, zone?: TimeZone, resolve = parseF
 
 /** Syntax of other query languages, which would silently match nothing if it were taken for a text. */
 const FOREIGN_VALUE = /^~|^(?:value|headers|\$)\.|[,;]$|^[*%].|.\*$|^\/[^/]+\/i?$/;
-/** `paid,new` and `pa%` */
+/** Matches a list such as `paid,new`, or a prefix such as `pa%`. */
 const LIST_OR_PREFIX = /\p{L}(?:,\p{L}|%$)/u;
 const GROUPED_NUMBER = /^[+-]?\d[\d.]*(?:,[\d.]+)+$/;
 

@@ -16,9 +16,9 @@ import { listItems, listMembers, listWrappedItems, readList, readPhpList } from 
 import { unwrap } from "./unwrap";
 import { looseText, writtenValue } from "./words";
 
-/** Max values that are visited for one field of one record, since a value may contain itself. */
+/** The most values that are visited for one field of one record, since a value may contain itself. */
 const MAX_STEPS = 100_000;
-/** Max parts of a path that may form one name with dots. */
+/** The most parts of a path that may form one name with dots. */
 const MAX_NAME_PARTS = 16;
 
 /** An object, alone or in arrays, with a name in quotes. `{0} items` and `{{name}}` have none. */
@@ -68,47 +68,50 @@ const TOO_MANY: Undecided = { why: text("The field has more than {0} values.", c
 
 export interface FieldValues {
   readonly values: readonly Decoded[];
-  /** why the field may have further values */
+  /** Why the field may have further values. */
   readonly unread?: Undecided;
-  /** true: the path leads through a list, so even one value is one of a list */
+  /** True if the path leads through a list, so even one value is one of a list. */
   readonly isRepeated?: boolean;
 }
 
-/** `value.items.sku`: the values of a field in a record. A list stands for its items. */
+/** A path such as `value.items.sku`, which reads its values from a record. A list stands for its items. */
 export interface Field {
-  /** the path as it was written; absent for what every item has, such as `key` */
+  /** The path as it was written. It is absent for what every item has, such as `key`. */
   readonly name?: string;
-  /** another reading of what was written. The field counts as absent only if that one is, too. */
+  /** Another reading of what was written. The field counts as absent only if that one is, too. */
   readonly alternative?: Field;
-  /** the part of the record that holds it; undefined if it is not in the record's bytes, such as the offset */
+  /** The part of the record that holds it. It is undefined if it is not in the record's bytes, such as the offset. */
   readonly part?: SearchLiteral["parts"][number];
-  /** only for a field inside the value */
+  /** Reads the field from a decoded value. Only a field inside the value has it. */
   readonly inValue?: {
     readonly path: readonly string[];
-    /** the path with dots, as in `ProjectedValue.paths` */
+    /** The path with dots, as in `ProjectedValue.paths`. */
     readonly id: string;
     read(value: Decoded): FieldValues;
   };
-  /** For a fact of records, such as `time`: its path in documents and rows, which have it as a field. */
+  /** The path of a record's fact, such as `time`, in documents and rows, which have it as a field. */
   readonly storedPath?: readonly string[];
-  /** true: it is the whole key or value */
+  /** True if the field is the whole key or value. */
   readonly isWhole?: boolean;
-  /** true: its text is trimmed in padded rows */
+  /** True if its text is trimmed in padded rows. */
   readonly isTrimmed?: boolean;
-  /** Set if its text is read as a number: the one that it is compared with, or "" for a measure. */
+  /** The number that the field is compared with, or "" for a measure. It is set if the field's text is read as a number. */
   readonly asNumber?: string;
-  /** true: the cell `null` is read as null, since delimited text has no other way to write it */
+  /** True if the cell `null` is read as null, since delimited text has no other way to write it. */
   readonly readsNull?: boolean;
-  /** True: its condition asks the item for `findOrder`. */
+  /** True if its condition asks the item for `findOrder`. */
   readonly readsOrder?: boolean;
-  /** Set in the condition `is number` and its like. */
+  /** The type that a condition such as `is number` tests. */
   readonly testedType?: ValueType;
   /**
    * A hint about the values that a condition on it has met so far.
-   * @param testedType set if the query also tests the type of this field
+   * @param testedType The type for which the query also tests this field, if any.
    */
   readonly explain?: (testedType?: ValueType) => Text | undefined;
-  /** Set if it is compared with an instant. A shortcut that does not call `read` passes some of its values to `note`. */
+  /**
+   * Notes times whose zone is assumed, if the field is compared with an instant. A shortcut that does not call `read`
+   * passes some of its values to `note`.
+   */
   readonly zoneGuess?: { note(value: Decoded | undefined): void; explain(): Text | undefined };
   read(item: SearchedItem): Promise<FieldValues>;
 }
@@ -153,7 +156,7 @@ const withTrimmedNames = (row: Decoded): Decoded =>
 
 export interface OneValue {
   readonly value: Decoded;
-  /** set if the value is unknown */
+  /** Why the value is unknown, if it is. */
   readonly unread?: Undecided;
 }
 
@@ -197,7 +200,7 @@ function withoutListItems(values: readonly Decoded[]): readonly Decoded[] {
   return own;
 }
 
-/** Only records have facts. In a table or a key, `time` is a field like any other. */
+/** A field that reads a fact. Only records have facts. In a table or a key, `time` is a field like any other. */
 function factField(name: string): Field {
   const inner = innerField("value", [name]);
   return {
@@ -209,7 +212,7 @@ function factField(name: string): Field {
   };
 }
 
-/** The whole rest of the path is the header's name, which may have dots. */
+/** A field that reads a header. The whole rest of the path is the header's name, which may have dots. */
 const headerField = (name: string): Field => ({
   part: "headers",
   async read(item) {
@@ -302,7 +305,7 @@ class Step {
     this.index = /^\d+$/.test(path[at] ?? "") ? Number(path[at]) : undefined;
   }
 
-  /** A name may have dots itself: `a`, `a.b` and `a.b.c` are all tried. */
+  /** The names that may begin at this step. A name may have dots itself, so `a`, `a.b` and `a.b.c` are all tried. */
   get names(): readonly string[] {
     const { path, at } = this;
     this.built ??= path.slice(at, at + MAX_NAME_PARTS).map((_, last, parts) => parts.slice(0, last + 1).join("."));
@@ -346,7 +349,7 @@ class PathWalk implements FieldValues {
   constructor(
     private readonly top: Decoded,
     private readonly steps: readonly Step[],
-    /** true: the value is the document of a collection, which has binary members as `{ "base64": … }` */
+    /** True if the value is the document of a collection, which has binary members as `{ "base64": … }`. */
     private readonly isCollection: boolean,
   ) {
     this.descend(top, 0);

@@ -45,10 +45,11 @@ interface Part {
 export const compileFilter = (query: SearchQuery): SearchFilter => compileQuery(query).filter;
 
 /**
- * Compiles a query into a filter, and lists the fields that it reads. `condition` is the query without its text and key.
- * @param counted the fields of a count, which are reported like those of the conditions if no item has them. The
+ * Compiles a query into a filter, and lists the fields that it reads. `condition` is the query without its text and
+ * key.
+ * @param counted The fields of a count, which are reported like those of the conditions if no item has them. The
  * matches of a count have no excerpt.
- * @param resolve finds the fields of items that are not records, such as the columns of a table
+ * @param resolve Finds the fields of items that are not records, such as the columns of a table.
  */
 export function compileQuery(
   query: SearchQuery,
@@ -146,7 +147,7 @@ function excerptBeginning(item: SearchedItem): string {
 
 const ROLES = ["value", "key"] as const;
 
-/** A text as it is stored or shown, or else as a shell prints a value. */
+/** Finds a text as it is stored or shown, or else as a shell prints a value. */
 function textPart(wanted: string, matchCase: boolean): Part {
   const asShown = shownTextPart(wanted, matchCase);
   const printed = compilePrintedFinder(wanted);
@@ -230,10 +231,13 @@ async function findInCells(item: SearchedItem, find: FindWords, forms: TextForms
   return undecided;
 }
 
-/** Min length of a text that is searched in the bytes of numbers. Shorter text occurs there by chance. */
+/** The minimum length of a text that is searched in the bytes of numbers. Shorter text occurs there by chance. */
 const MIN_TEXT_IN_NUMBER = 4;
 
-/** Eight bytes may be shown as a Long although they hold text, such as an Avro string of seven characters. */
+/**
+ * Searches the bytes of numbers. Eight bytes may be shown as a Long although they hold text, such as an Avro string of
+ * seven characters.
+ */
 function findInNumbers({ key, value, headers }: SearchedItem, find: FindWords): string | undefined {
   for (const bytes of [key, value, ...headers.map((header) => header.value)]) {
     const found = bytes?.length === 8 ? find(looseText(bytes)) : undefined;
@@ -242,7 +246,10 @@ function findInNumbers({ key, value, headers }: SearchedItem, find: FindWords): 
   return undefined;
 }
 
-/** A key may be an encoded name, and a decoder may have read the bytes of an ID as something else. */
+/**
+ * Searches the stored bytes. A key may be an encoded name, and a decoder may have read the bytes of an ID as something
+ * else.
+ */
 function findInStoredBytes({ key, value, headers }: SearchedItem, forms: TextForms): string | undefined {
   let found = (key && forms.inName(key)) ?? (value && forms.asId(value)) ?? undefined;
   for (const header of headers) found ??= header.value ? forms.asId(header.value) : undefined;
@@ -269,8 +276,8 @@ async function findInPart(
 }
 
 /**
- * A condition of `where`. A string is compared like quoted text in an expression, and any other value like a word,
- * except that a number does not equal a code such as "01234".
+ * Compiles a condition of `where`. A string is compared like quoted text in an expression, and any other value like a
+ * word, except that a number does not equal a code such as "01234".
  */
 function compileFieldCondition(
   condition: FieldCondition,

@@ -15,9 +15,9 @@ const CONTROL = /[^ -~\x80-\uffff]/;
 const ESCAPES: Readonly<Record<string, string>> = { "\n": "\\n", "\r": "\\r", "\t": "\\t" };
 
 /**
- * The condition, in one line, that matches this value of a field. Undefined if none can, as for a very long text.
- * It has no `or`, so it can be joined to another one with `and`.
- * @param resolve finds the fields of items that are not records, such as the columns of a table
+ * The condition, in one line, that matches this value of a field. Undefined if none can, as for a very long text. It
+ * has no `or`, so it can be joined to another one with `and`.
+ * @param resolve Finds the fields of items that are not records, such as the columns of a table.
  */
 export function formatEquals(field: string, value: Decoded, resolve = parseField): string | undefined {
   if (CONTROL.test(field)) return undefined;

@@ -1,7 +1,7 @@
 import { type Address, formatAddress } from "../../core/address";
 import type { SearchHit, SearchRequest } from "../../core/contract/search";
 
-/** Max hits that are kept, and max bytes of their records. */
+/** The most hits that are kept, and the most bytes of their records. */
 export const MAX_HITS = 10_000;
 export const MAX_BYTES = 64 * 1024 * 1024;
 
@@ -9,14 +9,14 @@ type Timed = Pick<SearchHit, "time" | "sequence">;
 
 /** The newest hits of a search, up to the limits. */
 export class KeptHits {
-  /** number of hits that were dropped for newer ones */
+  /** The number of hits that were dropped for newer ones. */
   dropped = 0;
   /** The newest hit that was dropped. No older one is kept afterwards, even if it fits: it would leave a hole. */
   newestDropped: Timed | undefined;
   private readonly byId = new Map<string, SearchHit>();
   private bytes = 0;
 
-  /** @param share the part of `MAX_HITS` and `MAX_BYTES` that it may keep */
+  /** @param share The part of `MAX_HITS` and `MAX_BYTES` that it may keep. */
   constructor(private readonly share = 1) {}
 
   get size(): number {
@@ -63,7 +63,10 @@ export function inOrder<Hit extends Timed>(hits: Hit[], order: SearchRequest["or
   return hits.sort((one, other) => compareAges(one, other, sign));
 }
 
-/** @param sign 1: the oldest comes first · -1: the newest */
+/**
+ * Orders hits by time, then by sequence.
+ * @param sign With 1 the oldest comes first, and with -1 the newest.
+ */
 function compareAges(one: Timed, other: Timed, sign: 1 | -1): number {
   const none = sign * Number.MAX_SAFE_INTEGER;
   return sign * ((one.time ?? none) - (other.time ?? none) || Number((one.sequence ?? 0n) - (other.sequence ?? 0n)));

@@ -6,7 +6,7 @@ import { writtenValue } from "./words";
 
 /** The fields in which structured logs have their time, the most certain first. */
 const TIME_FIELDS = ["@timestamp", "@t", "timestamp", "time", "ts", "timeMillis", "asctime", "datetime", "t", "at"];
-/** Characters at the start of a line in which its stamp is looked for. */
+/** The number of characters at the start of a line in which its stamp is looked for. */
 const MAX_HEAD_LENGTH = 200;
 
 /** What may precede a stamp: a level, Ruby's `I, `, or Redis's `1:M `. A time after other words belongs to the message. */
@@ -33,12 +33,12 @@ const STAMPS = [
   String.raw`(?<shortYear>\d\d)/(?<month>\d\d)/${DAY} ${CLOCK}`,
 ].map((source) => new RegExp(`^${source}`));
 
-/** Max age of a line with a date such as `26/03/04`. If it seems older, the date probably has another order. */
+/** The maximum age of a line with a date such as `26/03/04`. If it seems older, the date probably has another order. */
 const MAX_SHORT_DATE_AGE_MS = 31 * DAY_MS;
 
 /**
  * The time with which a log line is stamped; undefined if it has none, or no date.
- * @param modified the modification time of its file, which supplies a missing year
+ * @param modified The modification time of its file, which supplies a missing year.
  */
 export function readLineTime(line: string, modified: number | undefined): WrittenTime | undefined {
   if (line.startsWith("{")) return readJsonTime(line);

@@ -7,7 +7,7 @@ import { excerpt } from "./words";
 
 export type NameTest = (name: Uint8Array) => boolean;
 
-/** `*` and `?` are the only wildcards, and the whole name has to match. */
+/** Compiles a pattern of names. `*` and `?` are the only wildcards, and the whole name has to match. */
 export function compileNamePattern(pattern: string, matchCase: boolean): NameTest {
   const matches = nameMatcher(pattern);
   if (!matchCase) return matches;
@@ -17,7 +17,7 @@ export function compileNamePattern(pattern: string, matchCase: boolean): NameTes
 
 /**
  * Narrows a filter to the items whose names pass a test.
- * @param isAlone true: the filter lets everything through, so a name decides, and no value has to be read
+ * @param isAlone True if the filter lets everything through, so a name decides, and no value has to be read.
  */
 export const narrowToNames = (filter: SearchFilter, test: NameTest, isAlone: boolean): SearchFilter => ({
   ...filter,

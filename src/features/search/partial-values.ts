@@ -10,7 +10,7 @@ const NEEDS_WHOLE: Undecided = { why: text("Only a part of the value was read, w
 
 /**
  * Reads a field for a test. Of a part, it gives only values that the whole has too, and says that there may be others.
- * @param findsInside true: the test looks for a text within a value, so that a cut one can pass it
+ * @param findsInside True if the test looks for a text within a value, so that a cut one can pass it.
  */
 export const readTested = (field: Field, item: SearchedItem, findsInside = false): Promise<FieldValues> =>
   item.isPart ? readPart(field, item, findsInside) : field.read(item);

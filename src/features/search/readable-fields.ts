@@ -65,7 +65,10 @@ function readBlob(value: Decoded): string | undefined {
   return bytes && bytes.toString("base64") === base64 ? `0x${bytes.toString("hex")}` : undefined;
 }
 
-/** Undefined unless the value is one of MongoDB's types. The rare ones are written as its shell writes them. */
+/**
+ * Unwraps one of MongoDB's types, and returns undefined for other values. The rare types are written as its shell
+ * writes them.
+ */
 function readWrapper(value: Decoded): Decoded | undefined {
   if (value instanceof Map && value.size === 2 && value.has("$code") && value.has("$scope"))
     return `Code(${formatWhole(value.get("$code"))}, ${formatWhole(value.get("$scope"))})`;
@@ -107,7 +110,7 @@ export function flattenFields(value: Decoded): ReadonlyMap<string, FlatField> {
 
 interface FieldTable {
   readonly header: readonly string[];
-  /** A cell is undefined if its value lacks the field. */
+  /** The cells of each value. A cell is undefined if its value lacks the field. */
   readonly lines: readonly (readonly (FlatField | undefined)[])[];
 }
 

@@ -9,66 +9,67 @@ import { hitId, KeptHits, MAX_HITS } from "./kept-hits";
 
 /** The parts of a request that stay the same from step to step. */
 export interface SearchPlan extends Omit<SearchRequest, "cursor" | "limit" | "follow"> {
-  /** true: what is written from now on is searched as well */
+  /** True if records that are written from now on are searched as well. */
   readonly live?: boolean;
 }
 
-/** What a search has found and read so far. A new object for each change. */
+/** What a search has found and read so far. Each change creates a new snapshot. */
 export interface SearchSnapshot {
   readonly hits: readonly SearchHit[];
-  /** hits that were dropped for newer ones */
+  /** The number of hits that were dropped for newer ones. */
   readonly dropped: number;
   readonly searched: readonly SearchedRange[];
-  /** true: matches may be missing between the hits. Unless the search is reading, `why` says so. */
+  /** True if matches may be missing between the hits. Unless the search is reading, `why` says so. */
   readonly hasHoles: boolean;
-  /** the times for which matches may be missing from the hits */
+  /** The times for which matches may be missing from the hits. */
   readonly unread: readonly TimeSpan[];
-  /** `SearchStep.progress`; absent until the first step has ended */
+  /** The latest `SearchStep.progress`. It is absent until the first step has ended. */
   readonly progress?: Text;
   readonly table?: SearchStep["table"];
   /**
-   * - "searching": it goes on by itself.
-   * - "enough": `PAGE` hits were found; `more` goes on.
-   * - "paused": `why` says what was not looked at.
-   * - "complete": everything that was there when the search began was looked at.
-   * - "failed": `failure` says why; `more` tries it again.
+   * The state of the search:
+   * - "searching": It continues by itself.
+   * - "enough": It has found a page of hits, and `more` continues it.
+   * - "paused": `why` says what was not read.
+   * - "complete": It has read everything that was there when it began.
+   * - "failed": `failure` says why, and `more` tries again.
    */
   readonly state: "searching" | "enough" | "paused" | "complete" | "failed";
   readonly why?: Text;
   readonly failure?: Failure;
-  /** whether `more` reads on */
+  /** Whether `more` can continue the search. */
   readonly canContinue: boolean;
-  /** see `SearchStep.asksAboutTrace` */
+  /** See `SearchStep.asksAboutTrace`. */
   readonly asksAboutTrace?: boolean;
-  /** whether it follows new records */
+  /** Whether the search follows new records. */
   readonly live: boolean;
-  /** number of hits that were found by following */
+  /** The number of hits that were found by following. */
   readonly arrived: number;
-  /** recent records per second that were written, whether they match or not; absent unless it is live */
+  /** The records that were recently written per second, whether they match or not. Only a live search has it. */
   readonly rate?: number;
   readonly records: number;
   readonly bytes: number;
-  /** milliseconds of reading */
+  /** The time spent reading, in milliseconds. */
   readonly spent: number;
 }
 
 export interface RunningSearchParts {
   /** Continues the search for a moment. Rejects with a `Failure`. */
   step(request: SearchRequest, signal: AbortSignal): Promise<SearchStep>;
-  /** called after each step */
+  /** The search calls this after each step. */
   changed(): void;
-  /** the part of `MAX_HITS` and `MAX_BYTES` that it may keep; default 1 */
+  /** The fraction of `MAX_HITS` and `MAX_BYTES` that the search may keep, by default 1. */
   readonly share?: number;
-  /** hits of the first page, if that is more than `PAGE` */
+  /** The number of hits on the first page, if that is more than `PAGE`. */
   readonly firstPage?: number;
   readonly clock?: Clock;
 }
 
-/** hits after which a search waits until it is asked for more */
+/** The number of hits after which a search waits until it is asked for more. */
 export const PAGE = 200;
-/** Milliseconds between two polls for new records, while there are none. */
+/** The pause between two polls for new records, while there are none. */
 const IDLE_POLL_MS = 1_000;
-/** Number of polls from which the rate is computed. */
+/** The number of polls from which the rate is computed. */
 const RATED = 10;
 
 /**
@@ -79,21 +80,21 @@ const RATED = 10;
 export class RunningSearch {
   private readonly clock: Clock;
   private readonly hits: KeptHits;
-  /** hits of an earlier search that this one has not found again: they may have been deleted since */
+  /** The hits of an earlier search that this one has not found again: they may have been deleted since. */
   private remembered = new Map<string, SearchHit>();
-  /** true: hits were dropped since the last `more`, so that reading on would only drop others */
+  /** True if hits were dropped since the last `more`, so that reading on would only drop others. */
   private isFull = false;
   private arrived = 0;
-  /** offsets that were read by following, whether they match or not */
+  /** The number of offsets that were read by following, whether they match or not. */
   private followed = 0n;
   private read = { records: 0, bytes: 0, spent: 0 };
   private past: Partial<SearchStep> & ReadPart = {};
-  /** the state of following new records; undefined if they are not followed, or cannot be */
+  /** The state of following new records. It is undefined if they are not followed, or cannot be. */
   private follow: (Partial<Pick<SearchStep, "cursor" | "why">> & ReadPart) | undefined;
-  /** number of records of each recent poll, with its time */
+  /** The number of records of each recent poll, with its time. */
   private came: readonly { readonly at: number; readonly records: number }[] = [];
   private failure: Failure | undefined;
-  /** number of hits at which the search pauses */
+  /** The number of hits at which the search pauses. */
   private wanted: number;
   private running = new AbortController();
   private cancelTimer = () => {};
@@ -270,7 +271,7 @@ export class RunningSearch {
     if (this.rate !== rate) this.parts.changed();
   }
 
-  /** Rejects when `signal` is aborted, also if the step has ended nevertheless. */
+  /** Runs one step. Rejects if `signal` is aborted, even if the step has finished. */
   private async step(request: SearchRequest, signal: AbortSignal): Promise<SearchStep> {
     const begin = this.clock.now();
     const step = await this.parts.step(request, signal);

@@ -2,12 +2,12 @@ import type { ValueType } from "../../core/expression/grammar";
 import { Decimal, type Decoded, Tagged } from "../../core/values/decoded";
 import { formatLongDate } from "../../core/values/extended-dates";
 
-/** wrappers around a scalar, such as `{ "$date": { "$numberLong": … } }` */
+/** The most wrappers around a scalar, such as `{ "$date": { "$numberLong": … } }`. */
 const MAX_WRAPPERS = 3;
 /** Extended JSON gives these types the content 1 or true, which they do not stand for. */
 const WITHOUT_CONTENT: ReadonlySet<string> = new Set(["$minKey", "$maxKey", "$undefined"]);
 
-/** A date or a number is compared by its content, also in Extended JSON. */
+/** Removes the wrappers around a scalar, so that a date or number is compared by its content, also in Extended JSON. */
 export function unwrap(value: Decoded, left = MAX_WRAPPERS): Decoded {
   if (typeof value !== "object" || left === 0) return value;
   if (value instanceof Tagged)
@@ -18,13 +18,16 @@ export function unwrap(value: Decoded, left = MAX_WRAPPERS): Decoded {
   return (name === "$date" && readLongDate(inner)) || unwrap(inner, left - 1);
 }
 
-/** Extended JSON has milliseconds for a date before 1970, and in its canonical form for all. Returns it in ISO 8601. */
+/**
+ * Converts a date in milliseconds to ISO 8601. Extended JSON writes dates before 1970 like that, and its canonical form
+ * all dates.
+ */
 function readLongDate(content: Decoded): string | undefined {
   const digits = content instanceof Map ? content.get("$numberLong") : undefined;
   return typeof digits === "string" ? formatLongDate(digits) : undefined;
 }
 
-/** A decimal, or a number in MongoDB's Extended JSON, such as `{ "$numberLong": "5" }`. */
+/** Whether a value is a decimal, or a number in MongoDB's Extended JSON, such as `{ "$numberLong": "5" }`. */
 export function isNumberObject(value: Decoded): boolean {
   if (value instanceof Map) return value.size === 1 && `${value.keys().next().value}`.startsWith("$number");
   return value instanceof Decimal || (value instanceof Tagged && value.tag.startsWith("number"));

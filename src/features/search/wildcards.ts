@@ -1,7 +1,7 @@
 import type { SearchQuery } from "../../core/contract/search";
 import { type Text, text } from "../../core/text";
 
-/** For a result without matches: says that a condition with wildcards was taken literally, and what to type instead. */
+/** Says that wildcards in a condition were taken literally, and what to type instead. It is for a result without matches. */
 export function explainWildcards({ text: wanted, key, where = [] }: SearchQuery): Text | undefined {
   const conditions = [
     { field: undefined, typed: wanted },

@@ -2,7 +2,7 @@ import { shown } from "../../core/bytes";
 import { Decimal, type Decoded, Tagged } from "../../core/values/decoded";
 import { decodedLine } from "../../core/values/decoded-json";
 
-/** Characters of context before and after a match. */
+/** The number of characters of context before and after a match. */
 export const AROUND = 40;
 const PUNCTUATION = /([{}[\]:,])/;
 const ESCAPE = /\\(?:u([0-9a-fA-F]{4})|(["\\/bfnrt]))/g;

@@ -11,7 +11,7 @@ import { partOfBytes } from "../../systems/kit/document-part";
 import type { Sessions } from "../sessions";
 import { type DecodedText, decodedText } from "./decoded-text";
 
-/** Largest value that is decoded as a whole, in bytes. */
+/** The largest value that is decoded as a whole, in bytes. */
 export const MAX_VALUE_BYTES = 16 * 1024 * 1024;
 
 /** Stands for a hex dump in place of a format, for values that have no address of their own. */
@@ -19,9 +19,12 @@ export const AS_BYTES = "bytes";
 
 /** The content of a decoded document. */
 export interface DecodedDocument extends DocumentPart {
-  /** absent for a collection, whose members each have a format, and for a large compressed text */
+  /**
+   * How the value was decoded. It is absent for a collection, whose members each have a format, and for a large
+   * compressed text.
+   */
   readonly decoding?: Decoding;
-  /** true if the document of the address shows more than this value, as for a Kafka record */
+  /** True if the document of the address shows more than this value, as for a Kafka record. */
   readonly isInRecord?: boolean;
 }
 
@@ -34,7 +37,7 @@ export interface ReadValue {
 interface DocumentRequest {
   readonly address: Address;
   readonly range: Range;
-  /** the requested format; absent: chosen automatically */
+  /** The requested format. Without it, the format is chosen automatically. */
   readonly as?: string;
   /** Renders the notes in the document. */
   localize(text: Text): string;
@@ -65,7 +68,10 @@ export async function decodeValue(
   return { ...shown, language, source, decoding, schemas: decoding.schema && [decoding.schema], isInRecord };
 }
 
-/** JSON is formatted from its bytes, so that numbers, escapes and repeated names stay as they are stored. */
+/**
+ * Formats a decoded value. JSON is formatted from its bytes, so that numbers, escapes and repeated names stay as they
+ * are stored.
+ */
 export function formatDecoded(bytes: Uint8Array, decoding: Decoding, localize: (text: Text) => string): DecodedText {
   const isJson = decoding.format.join() === "json" && isAsWritten(decoding) && !decoding.isExtended;
   return isJson ? { bytes: layOutJson(bytes), language: "json" } : decodedText(decoding, localize);

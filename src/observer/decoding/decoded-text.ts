@@ -7,16 +7,16 @@ import { problemText } from "../../decoders/decoding-text";
 /** The text that an editor shows for a decoded value. */
 export interface DecodedText {
   readonly bytes: Uint8Array;
-  /** absent if the value is text: then the file's name decides */
+  /** The editor's language. It is absent if the value is text, and the file's name then decides. */
   readonly language?: "json" | "plaintext";
 }
 
-/** Largest hex dump in bytes; each line shows sixteen. */
+/** The most bytes that a hex dump shows, sixteen in each line. */
 const MAX_HEX_BYTES = 256 * 1024;
 
 /**
  * A hex dump of the beginning, with the number of bytes that follow.
- * @param begin position of the first byte in the whole document
+ * @param begin The position of the first byte in the whole document.
  */
 export function hexText(bytes: Uint8Array, begin = 0): string {
   const dump = hexdump(bytes.subarray(0, MAX_HEX_BYTES), begin);
@@ -24,9 +24,9 @@ export function hexText(bytes: Uint8Array, begin = 0): string {
 }
 
 /**
- * Text stays as it is, everything else becomes JSON. If no format fits, the text has one line for each decoder that
- * was tried, and the bytes.
- * @param words renders a message in the user's language
+ * Formats a value for an editor. Text stays as it is, and everything else becomes JSON. If no format fits, the text has
+ * one line for each decoder that was tried, and the bytes.
+ * @param words Renders a message in the user's language.
  */
 export function decodedText({ format, value, problems = [] }: Decoding, words: (text: Text) => string): DecodedText {
   if (format.at(-1) === "bytes" && value instanceof Uint8Array) {

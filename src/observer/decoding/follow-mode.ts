@@ -4,7 +4,7 @@ import { type EntryPage, MAX_SMALL_ENTRIES } from "../../core/contract/entries";
 /** A larger value is followed only on request. */
 const MAX_AUTOMATIC_BYTES = 256 * 1024;
 
-/** "follow": the document is read again. "watch": only its status is, to say that it has changed. */
+/** With "follow", a document is read again. With "watch", only its status is read, to say that it has changed. */
 export type FollowMode = "follow" | "watch";
 
 /** How an editor keeps up with the server without being asked, by what the document's system declares. */

@@ -29,8 +29,8 @@ export function formatValue(part: DocumentPart): Uint8Array {
 
 /**
  * Reverses `formatValue` for an edited text. What was not changed gets its stored bytes, and the rest their spacing.
- * @throws a failure "invalid" if formatted JSON is no longer JSON, since its layout cannot be told from its content,
- * and if a decoded field was changed
+ * Throws a `Failure` if formatted JSON is no longer JSON, since its layout cannot be told from its content, and if a
+ * decoded field was changed.
  */
 export function unformatValue(stored: DocumentPart, edited: Uint8Array): Uint8Array {
   if (!stored.hasEntries && !isCompactJson(stored)) return edited;
@@ -111,7 +111,7 @@ interface JsonMember {
   /** Its string in the exact document. */
   readonly token: JsonToken;
   readonly json: string;
-  /** See `identify`. */
+  /** The member's identity, from `identify`. */
   readonly id: string;
 }
 
@@ -123,7 +123,10 @@ function identify(tokens: readonly JsonToken[], index: number, json: string): st
 
 const toCompact = (json: string): string => splitJson(json).reduce((all, token) => all + token.text, "");
 
-/** Leaves out a member that differs from an earlier one only in white space: formatted, they would look the same. */
+/**
+ * Lists the JSON members of a collection. It leaves out one that differs from an earlier one only in white space:
+ * formatted, they would look the same.
+ */
 function listJsonMembers(exact: string): readonly JsonMember[] {
   const tokens = splitJson(exact);
   const first = new Map<string, string>();
@@ -193,7 +196,10 @@ function listFields(object: string): readonly { name: string; json: string; at: 
   return fields;
 }
 
-/** @param replace returns the new JSON of a field, or undefined to keep it */
+/**
+ * Replaces the values of an object's fields.
+ * @param replace Returns the new JSON of a field, or undefined to keep it.
+ */
 function replaceFields(object: string, replace: (name: string, json: string) => string | undefined): string {
   let [replaced, end] = ["", 0];
   for (const { name, json, at } of listFields(object)) {

@@ -7,8 +7,8 @@ interface Token {
 }
 
 /**
- * The innermost value at an offset in a JSON text: a string without quotes and escapes, anything else as
- * written. At the name of a field, the field's value. undefined if there is none.
+ * The innermost value at an offset in a JSON text: a string without quotes and escapes, anything else as written. At
+ * the name of a field, it is the field's value. It is undefined if there is none.
  */
 export function valueAt(json: string, offset: number): string | undefined {
   const open: Token[] = [];

@@ -6,7 +6,7 @@ import { Failure } from "../../core/failure";
 import { size, text } from "../../core/text";
 
 const MAX_FILE_BYTES = 4 * 1024 * 1024;
-/** limits of the search for schemas that no rule names */
+/** The limits of the search for schemas that no rule names. */
 export const MAX_SCHEMA_FILES = 2_000;
 const MAX_TOTAL_LENGTH = 16 * 1024 * 1024;
 
@@ -14,15 +14,15 @@ const MAX_TOTAL_LENGTH = 16 * 1024 * 1024;
 export const staysInFolder = (path: string): boolean => !/^([\\/]|[a-z]:)|(^|[\\/])\.\.([\\/]|$)/i.test(path);
 
 export interface SchemaFile {
-  /** for messages */
+  /** The file's name in messages. */
   readonly name: string;
-  /** the paths on this machine; absent in a virtual file system, which has no links */
+  /** The paths on this machine. It is absent in a virtual file system, which has no links. */
   readonly local?: { readonly folder: string; readonly file: string };
   stat(): PromiseLike<{ readonly size: number }>;
   read(): PromiseLike<Uint8Array>;
 }
 
-/** Undefined if the file does not exist, or if a link leads out of the folder. */
+/** Reads a schema file. Returns undefined if the file does not exist, or if a link leads out of the folder. */
 export async function readSchemaFile({ name, local, stat, read }: SchemaFile): Promise<string | undefined> {
   try {
     if (local) {
@@ -61,6 +61,6 @@ export async function readSchemaFiles(
 
 const ABSENT = /^(ENOENT|ENOTDIR|EISDIR|FileNotFound|FileNotADirectory|FileIsADirectory)$/;
 
-/** Windows PowerShell saves redirected output as UTF-16. */
+/** Decodes UTF-8 or UTF-16, in which Windows PowerShell saves redirected output. */
 const decodeText = (bytes: Uint8Array): string =>
   new TextDecoder(bytes[0] === 0xff ? "utf-16le" : bytes[0] === 0xfe ? "utf-16be" : "utf-8").decode(bytes);

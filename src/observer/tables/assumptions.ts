@@ -13,8 +13,9 @@ type RemarkedTable = Pick<Table, "columns" | "decimal" | "listRemarks">;
 type Query = SearchQuery & Partial<CountQuery>;
 
 /**
- * What was assumed about a table and what is odd in it, as far as that matters to a query. Call it after reading the rows.
- * @param others further columns that are read, as by the editor's filter or sort order
+ * What was assumed about a table and what is odd in it, as far as that matters to a query. Call it after reading the
+ * rows.
+ * @param others Further columns that are read, as by the editor's filter or sort order.
  */
 export function explainAssumptions(
   table: RemarkedTable,
@@ -55,7 +56,10 @@ function listUsedColumns(
   });
 }
 
-/** Files and JSON lines may spell one column in several ways, which Spark and Hive take for the same. */
+/**
+ * Points out a column with nearly the same name. Files and JSON lines may spell one column in several ways, which Spark
+ * and Hive take for the same.
+ */
 function explainNamesake(name: string, names: readonly string[]): Text | undefined {
   const other = names.find((one) => isRespelled(one, name));
   return other === undefined ? undefined : text("“{0}” does not include the separate column “{1}”.", name, other);

@@ -23,46 +23,49 @@ import { type Ranked, type RowOrder, type TopRow, TopRows } from "./top-rows";
 export interface RowQuery<Cell> {
   readonly filter: RowFilter;
   readonly sort?: RowOrder;
-  /** max rows of the result; at least 1 */
+  /** The most rows of the result, which must be at least 1. */
   readonly limit: number;
-  /** without `sort`: the row at which the search starts */
+  /** The row at which a search without `sort` starts. */
   readonly from?: number;
-  /** with `sort`: the `last` row of the result that this one continues */
+  /** The `last` row of the sorted result that this one continues. */
   readonly after?: Ranked;
-  /** What is kept of each cell. It must survive JSON. */
+  /** Converts a cell to what is kept of it, which must be serializable as JSON. */
   readonly formatCell: (value: Decoded | undefined) => Cell;
 }
 
 export interface FoundRow<Cell> {
-  /** from 0, in the whole table */
+  /** The row's index in the whole table, counted from 0. */
   readonly index: number;
   readonly cells: readonly Cell[];
 }
 
 export interface RowsStep<Cell> {
-  /** the rows found since the last step; sorted rows all come with the last one */
+  /** The rows found since the last step; sorted rows all come with the last one. */
   readonly rows: readonly FoundRow<Cell>[];
-  /** the index of the first row that was not searched yet */
+  /** The index of the first row that was not searched yet. */
   readonly searched: number;
-  /** "paused": the limit was reached before the end, and `searched` is the next `from` */
+  /** The state of the search. If it is "paused", the limit was reached before the end, and `searched` is the next `from`. */
   readonly state: "searching" | "paused" | "done";
-  /** rows of the table, if known */
+  /** The number of rows in the table, if it is known. */
   readonly total?: number;
-  /** in the last step of a sort: the number of all matches, and the position of the last of `rows` */
+  /** The number of all matches. Only the last step of a sort has it, and `last`, which is the position of its last row. */
   readonly matched?: number;
   readonly last?: Ranked;
-  /** of the rows of this step */
+  /** The gaps in the rows of this step. */
   readonly gaps: readonly Gap[];
-  /** false: the search paused within the rows that `gaps` is about */
+  /** False if the search paused within the rows that `gaps` is about. */
   readonly isConsumed: boolean;
-  /** the rows of this step for which the condition cannot be decided */
+  /** The rows of this step for which the condition cannot be decided. */
   readonly undecided?: { readonly rows: number; readonly why: Text };
 }
 
-/** Without `sort`, `next(limit)` sets a new limit, and continues a paused search in its open batch. */
+/**
+ * The steps of a search. Without `sort`, `next(limit)` sets a new limit, and continues a paused search in its open
+ * batch.
+ */
 export type RowSteps<Cell> = AsyncGenerator<RowsStep<Cell>, void, number | undefined>;
 
-/** Max characters of the cells and keys of a sorted result. */
+/** The most characters of the cells and keys of a sorted result. */
 const MAX_CHARACTERS = 16_000_000;
 
 /** Finds the rows that match a filter, in the order of the table or sorted. It reads other columns only for the result. */
@@ -80,7 +83,7 @@ const buildRequest = ({ paths, text, needsRows, partitions }: RowFilter): BatchR
 
 /**
  * All matches with their whole values, one at a time in the order of the table.
- * @param report gets what could not be read or decided
+ * @param report Gets what could not be read or decided.
  */
 export async function* readAllMatches(
   table: Table,

@@ -19,8 +19,8 @@ import { bothFilters, compileRowItems, type RowFilter } from "./row-filter";
 
 /**
  * Narrows a filter to the rows of one group of a count.
- * @param by the counted fields
- * @param id from `identifyGroup`
+ * @param by The counted fields.
+ * @param id The group's ID from `identifyGroup`.
  */
 export function narrowToRowGroup(
   filter: RowFilter,
@@ -84,7 +84,7 @@ function compileColumnTest(table: Pick<Table, "format">, counted: readonly numbe
 
 /**
  * The rows of a group whose fields are not all whole columns. It reads them as the count does.
- * @param paths absent: whole rows are needed
+ * @param paths The paths to read. Without them, whole rows are needed.
  */
 function compilePathFilter(
   table: Pick<Table, "columns" | "format">,

@@ -17,7 +17,7 @@ export interface OpenedTable {
   close(): Promise<void>;
 }
 
-/** for sources that need no closing */
+/** The `close` of a source that needs no closing. */
 export const closeNothing = async (): Promise<void> => {};
 
 /** The last segment of an address, as it is written there. */
@@ -25,9 +25,9 @@ export const fileName = ({ connection, path }: Address): string => path.at(-1) ?
 
 /**
  * Opens a file or a directory of a cluster as a table.
- * @param rules of the profile: they give the format of files whose name and content do not
- * @param chosen overrides the rules
- * @param selection the files of a directory that are read; default: all
+ * @param rules The profile's rules, which give the format of files whose name and content do not.
+ * @param chosen A format that overrides the rules.
+ * @param selection The files of a directory that are read, by default all.
  */
 export async function openTableAtAddress(
   address: Address,
@@ -45,7 +45,10 @@ export async function openTableAtAddress(
   return { table: await openClusterTable(file, address, sessions, signal, as, selection), close: closeNothing };
 }
 
-/** @param as the requested format, or the one of a rule, as `openTable` takes it */
+/**
+ * Opens a table from a file that is already open, or from a directory.
+ * @param as The requested format, or the one of a rule, as `openTable` takes it.
+ */
 export const openClusterTable = (
   file: ByteSource | "directory",
   address: Address,

@@ -7,7 +7,10 @@ import type { Table } from "../../decoders/table";
 import { type Condition, decideByKnownFields } from "../../features/search/condition";
 import type { Field } from "../../features/search/fields";
 
-/** @param toItem gives the item that the condition would get for a row with these cells */
+/**
+ * Compiles the part of a condition that partition values can decide.
+ * @param toItem Gives the item that the condition would get for a row with these cells.
+ */
 export function compilePartitionFilter(
   condition: Condition,
   findColumn: (field: Field) => number | undefined,

@@ -13,16 +13,16 @@ import { damaged, rowsAtOnce } from "./rows";
 /** A batch of a scan, or a page of rows in the same form. */
 export interface TableBatch extends Batch {
   readonly first: number;
-  /** the indexes of the columns in `vectors` */
+  /** The indexes of the columns in `vectors`. */
   readonly columns: readonly number[];
-  /** Set on the last batch, which may be empty: whether the table ends here, or cannot be read any further. */
+  /** Whether the table ends here, or cannot be read any further. Only the last batch has it, which may be empty. */
   readonly last?: "end" | "stopped";
 }
 
 export interface BatchRequest extends ScanRequest {
-  /** true: every batch has `row` */
+  /** True if every batch must have `row`. */
   readonly needsRows?: boolean;
-  /** true: the caller reads some whole rows, with `pickRows` if their batch has no `row` */
+  /** True if the caller reads some whole rows, with `pickRows` if their batch has no `row`. */
   readonly picks?: boolean;
 }
 

@@ -25,25 +25,28 @@ import { toNamedRow } from "./rows";
 
 export interface RowFilter {
   readonly kind: "text" | "condition";
-  /** why input that resembles a condition is searched as text */
+  /** Why input that resembles a condition is searched as text. */
   readonly hint?: Text;
-  /** what it reads, apart from a search for `text` */
+  /** The paths that the filter reads, apart from a search for `text`. */
   readonly paths: readonly ColumnPath[];
-  /** the fields of a condition, for `explainAssumptions` */
+  /** The fields of a condition, for `explainAssumptions`. */
   readonly used?: readonly UsedColumn[];
-  /** Set if it searches all columns: text in lower case that every match contains. */
+  /** Text in lower case that every match contains. It is set if the filter searches all columns. */
   readonly text?: string;
-  /** true: `test` needs all cells of a row */
+  /** True if `test` needs all cells of a row. */
   readonly needsRows?: boolean;
-  /** Decides most rows of a batch without `test`. Absent: every row matches. */
+  /** Decides most rows of a batch without `test`. Without it, every row matches. */
   readonly filterBatch?: BatchFilter;
   /** Rules out whole folders and files of a directory. */
   readonly partitions?: PartitionFilter;
-  /** @param hasGaps true: a missing cell may have a value that could not be read */
+  /**
+   * Whether a row matches.
+   * @param hasGaps True if a missing cell may have a value that could not be read.
+   */
   test(row: Row, hasGaps: boolean): Truth | Promise<Truth>;
   /** A hint about the values that a condition has met so far. */
   readonly explain?: () => Text | undefined;
-  /** Called after each batch with the rows that were looked at, to collect hints. */
+  /** Collects hints. It is called after each batch, with the rows that were looked at. */
   inspect?(batch: TableBatch, rows: Int32Array, signal: AbortSignal): Promise<void>;
 }
 
@@ -59,8 +62,8 @@ export function classifyRowInput(input: string, table: Pick<Table, "columns">): 
 }
 
 /**
- * Throws a `Failure` for an invalid condition.
- * @param meaning absent: `classifyRowInput` decides
+ * Compiles the input of a search box. Throws a `Failure` for an invalid condition.
+ * @param meaning Whether the input is a text or a condition. By default, `classifyRowInput` decides.
  */
 export function rowFilter(
   input: string,
@@ -150,7 +153,7 @@ function parse(input: string, columnField: (path: string) => Field) {
 
 /**
  * Converts rows to the items in which a count reads its fields.
- * @param columns those that were read; absent: all
+ * @param columns The columns that were read, or undefined for all.
  */
 export function compileRowItems(
   table: Pick<Table, "columns" | "format" | "decimal">,
@@ -192,7 +195,7 @@ export const toRowItem = (
   decodedHeader: async () => null,
 });
 
-/** The rows that match a filter and a condition. */
+/** A filter for the rows that match a filter and a condition. */
 export function bothFilters(filter: RowFilter, condition: RowFilter): RowFilter {
   if (condition === ALL_ROWS) return filter;
   if (filter === ALL_ROWS) return condition;

@@ -17,15 +17,18 @@ export function toNamedRow({ columns }: Pick<Table, "columns">, row: readonly (D
   return named;
 }
 
-/** limits for one read when a whole table is processed: decoders stop at larger amounts */
+/** The limits for one read when a whole table is processed. Decoders stop at larger amounts. */
 const MAX_ROWS = 1_000;
 const MAX_VALUES = 500_000;
 
-/** Rows per read: fewer if the table has thousands of columns. */
+/** The number of rows in one read, which is lower for a table with very many columns. */
 export const rowsAtOnce = ({ columns }: Pick<Table, "columns">): number =>
   Math.max(1, Math.min(MAX_ROWS, Math.floor(MAX_VALUES / Math.max(1, columns.length))));
 
-/** For `catch`: ends a table at damaged rows with a gap, so that the rows before them stay usable. */
+/**
+ * Turns a `DecodeError` into an empty page with a gap, so that the rows before the damage stay usable. Rethrows other
+ * errors.
+ */
 export function damaged(error: unknown): Rows {
   if (error instanceof DecodeError) return rowPage([], false, gap(error.why));
   throw error;

@@ -7,7 +7,7 @@ import { english, render, type Text } from "../../core/text";
  * are added up only across reads that do not overlap.
  */
 export class SeenGaps {
-  /** by the first row of the page */
+  /** The gaps of each page, by its first row. */
   private readonly pages = new Map<number, readonly Gap[]>();
   private searched: readonly Gap[] = [];
   private all: readonly Gap[] = [];
@@ -26,7 +26,10 @@ export class SeenGaps {
     this.searched = [];
   }
 
-  /** @param isConsumed false: the search paused within these rows, and will read some of them again */
+  /**
+   * Adds the gaps of a search step.
+   * @param isConsumed False if the search paused within these rows, and will read some of them again.
+   */
   addSearched(gaps: readonly Gap[], isConsumed: boolean): void {
     const sum = mergeGaps([...this.searched, ...gaps]);
     if (isConsumed) this.searched = sum;

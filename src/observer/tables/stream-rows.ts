@@ -9,7 +9,8 @@ export type TakeBatch = (columns: readonly Column[], batch: Batch) => Promise<vo
 
 /**
  * Passes on all rows from `from` on, and returns an empty last page with their coverage.
- * @param wanted the indexes of the columns; absent: all, also those that later rows or files add
+ * @param wanted The indexes of the columns. Without them, all columns are read, including those that later rows or
+ * files add.
  */
 export async function streamRows(
   table: Table,

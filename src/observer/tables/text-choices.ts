@@ -49,7 +49,7 @@ export function valueTitle(name: OptionName, value: string): Text {
 export interface ShownOption {
   readonly name: OptionName;
   readonly value: Text;
-  /** false: the value was detected, not chosen */
+  /** True if the user chose the value, and false if it was detected. */
   readonly isChosen: boolean;
 }
 

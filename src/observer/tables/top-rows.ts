@@ -13,13 +13,13 @@ export interface Ranked {
 }
 
 export interface TopRow extends Ranked {
-  /** as JSON, which is compact and does not keep alive the large strings that cells were cut from; absent: not read yet */
+  /** The cells, once they are read. JSON is compact, and does not keep alive the large strings that cells were cut from. */
   readonly cells?: string;
 }
 
 export interface TopLimits {
   readonly rows: number;
-  /** of cells and keys */
+  /** The most characters of all cells and keys. */
   readonly characters: number;
 }
 
@@ -27,14 +27,17 @@ const entrySize = ({ key, cells = "" }: TopRow): number => key.exact.length + ce
 
 /** The first rows of a sort order, from one pass over a table. */
 export class TopRows {
-  /** what the last `trim` has kept, in order, and the rows that were added since */
+  /** The rows that the last `trim` has kept, in order. Those that came since are in `added`. */
   private kept: TopRow[] = [];
   private added: TopRow[] = [];
   private characters = 0;
-  /** No later row is kept, even if there is room again, so the result never has holes. */
+  /**
+   * The first row in the sort order that was dropped. No later row is kept, even if there is room again, so the result
+   * never has holes.
+   */
   firstDropped: Ranked | undefined;
 
-  /** @param after only rows that come after this one are kept */
+  /** @param after Only rows that come after this one are kept. */
   constructor(
     readonly descending: boolean,
     readonly limits: TopLimits,

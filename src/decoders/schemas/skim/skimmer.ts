@@ -16,13 +16,13 @@ import { AvroSkips } from "./skip-avro";
 import { isPlainMessage, ProtoSkips, skipMessage } from "./skip-protobuf";
 import { isVerbatim, type Skip, TextProbe, type WantedText } from "./text-probe";
 
-/** Far below the decoder's limit, so that a value that passes here is within that too. */
+/** This limit is far below the decoder's, so that a value that passes here is within that too. */
 const LIMITS = { values: 50_000 };
 
 export interface SkimRequest {
-  /** the fields for `project` */
+  /** The fields for `project`. */
   readonly paths: readonly (readonly string[])[];
-  /** the text for `lacksText` */
+  /** The text for `lacksText`. */
   readonly wanted?: WantedText;
 }
 
@@ -34,7 +34,10 @@ type CompileSkim = (schema: RegisteredSchema, paths: SkimRequest["paths"], probe
 
 const GIVE_UP: Skim = () => undefined;
 
-/** Undefined if the schema is unavailable, or if it depends on more than the topic and the ID. */
+/**
+ * Loads the skimmer for a schema ID. Returns undefined if the schema is unavailable, or if it depends on more than the
+ * topic and the ID.
+ */
 export async function loadSkimmer(
   registry: SchemaRegistry,
   id: number,
@@ -98,7 +101,7 @@ function skimFrame(skim: Skim, bytes: Uint8Array, start: number, end: number): D
   }
 }
 
-/** Other names, such as numbers or those with dots, change how a path is followed. */
+/** Whether a name is an identifier. Other names, such as numbers or those with dots, change how a path is followed. */
 const hasUsualName = ({ name }: { readonly name: string }): boolean => /^[A-Za-z_]\w*$/.test(name);
 
 const compileAvroSkim: CompileSkim = (schema, paths, probe) => {

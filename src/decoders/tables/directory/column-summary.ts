@@ -13,14 +13,14 @@ import { planDirectory } from "./plan";
 
 const MAX_OPEN_FILES = 4;
 
-/** A figure is absent unless each file that was read has it. */
+/** The statistics of a column across files. A figure is absent unless each file that was read has it. */
 export interface SummarizedColumn extends Pick<Column, "name" | "type">, ColumnStatistics {}
 
 export interface ColumnSummary {
   readonly columns: readonly SummarizedColumn[];
   /** The number of files that the statistics cover. */
   readonly files: number;
-  /** False: there are further files. */
+  /** False if there are further files. */
   readonly isAll: boolean;
   readonly gaps: readonly Gap[];
 }
@@ -95,7 +95,7 @@ function readSource(file: Table, source: CellSource, rows: bigint): FileStatisti
 
 class MergedColumn {
   private bytes: number | undefined = 0;
-  /** Undefined until a file has a value. */
+  /** The bounds so far, which are undefined until a file has a value. */
   private bounds: Pick<FileStatistics, "min" | "max" | "unit"> | undefined;
 
   constructor(private nulls: bigint | undefined) {}

@@ -1,16 +1,16 @@
+// What the names in a directory mean to Hadoop, Hive and Spark.
+
 import { isBeingCopied, isHidden, isJobStaging, isStaging, JOB_HISTORY } from "../../../core/frameworks/hadoop-output";
 import { percentDecoded } from "../../../core/names/percent-decoded";
 import { age, type Text, text } from "../../../core/text";
 import type { FileEntry } from "./files";
 import { joinPath } from "./paths";
 
-/** What the names in a directory mean to Hadoop, Hive and Spark. */
-
 const MARKER = /^(_SUCCESS|_(common_)?metadata|_(started|committed)_.*|\..*\.crc|\.DS_Store|.*_\$folder\$)$/;
 const BOOKKEEPING = /^(_orc_acid_version|_metadata_acid|_spark_metadata|\.hoodie_partition_metadata.*)$/;
 const ACID = /^(base_\d{7,}|(delete_)?delta_\d{7,}_\d{7,}(_\d+)?)(_v\d+)?$/;
 
-/** Entries that are known to hold no committed rows, so that nothing is missing without them. */
+/** Whether an entry is known to hold no committed rows, so that nothing is missing without it. */
 export const isAuxiliary = ({ name, isDirectory }: FileEntry): boolean =>
   MARKER.test(name) || BOOKKEEPING.test(name) || isStaging(name) || (isDirectory && name === JOB_HISTORY);
 
@@ -42,7 +42,7 @@ export function layoutWarning(folders: readonly string[]): Text | undefined {
 
 /**
  * A remark if one of a folder's entries is the staging directory of a job. A missing `_SUCCESS` alone proves nothing.
- * @param folder its path, if the sentence is to name it
+ * @param folder The folder's path, if the sentence is to name it.
  */
 export function explainUnfinishedJob(entries: readonly FileEntry[], folder?: string): Text | undefined {
   const staging = entries.find(({ name, isDirectory }) => isDirectory && isJobStaging(name));
@@ -57,7 +57,7 @@ export function explainUnfinishedJob(entries: readonly FileEntry[], folder?: str
       );
 }
 
-/** `city=K%C3%B6ln` is Köln; Hive has a word for null. */
+/** Splits a folder's name, such as `city=K%C3%B6ln`, into column and decoded value. Hive's default partition is null. */
 export function parsePartitionFolder(folder: string): readonly [string, string | null] {
   const [name = "", ...rest] = folder.split("=").map(percentDecoded);
   const value = rest.join("=");

@@ -3,10 +3,10 @@ import type { TableRemark } from "../../../core/contract/search";
 import { text } from "../../../core/text";
 import type { Table } from "../../table";
 
-/** Max files whose odd rows are kept. A result names fewer, and says that there are more. */
+/** The most files whose odd rows are kept. A result names fewer, and says that there are more. */
 const MAX_FILES = 20;
 
-/** What is assumed about a column's numbers or times is the same in all files. */
+/** Whether a remark applies to all files, as an assumption about a column's numbers or times does. */
 const isShared = ({ numbersIn, timesIn, isGap }: TableRemark): boolean =>
   (numbersIn ?? timesIn) !== undefined && !isGap;
 
@@ -20,7 +20,7 @@ export const listFileRemarks = (table: Table, path: string): readonly TableRemar
 export class FileRemarks {
   private readonly byPath = new Map<string, readonly TableRemark[]>();
   private readonly byColumn = new Map<string, TableRemark>();
-  /** the gaps, by column and path */
+  /** The gaps, by column and path. */
   private readonly misread = new Map<string, Map<string, TableRemark>>();
 
   collect(table: Table, path: string): void {

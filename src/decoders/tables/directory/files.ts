@@ -8,16 +8,19 @@ import type { ByteSource } from "../../table";
 /** A file system, as far as a directory of data needs one. Paths are separated by slashes. */
 export interface Files {
   list(path: string, signal: AbortSignal): Promise<readonly FileEntry[]>;
-  /** @param size bytes that the file is known to have; it may have more */
+  /**
+   * Opens a file.
+   * @param size The bytes that the file is known to have. It may have more.
+   */
   open(path: string, size: number, signal: AbortSignal): ByteSource | Promise<ByteSource>;
-  /** absent: the folders above a directory are not accessible */
+  /** Whether a path is a directory. Without this method, the folders above a directory are not accessible. */
   isDirectory?(path: string, signal: AbortSignal): Promise<boolean>;
 }
 
 export interface FileEntry {
   readonly name: string;
   readonly isDirectory: boolean;
-  /** bytes of a file according to the listing; one that is being written has more */
+  /** The size in bytes according to the listing. A file that is being written has more. */
   readonly size: number;
   /** The time of its last change, in milliseconds since 1970, if the listing has it. */
   readonly modified?: number;

@@ -2,13 +2,13 @@ export const joinPath = (folder: string, name: string): string => `${folder.repl
 
 export const isBelow = (path: string, folder: string): boolean => path.startsWith(joinPath(folder, ""));
 
-/** `hdfs://namenode:8020/a` and `file:/a` are `/a`. */
+/** Removes the scheme and host, so that `hdfs://namenode:8020/a` and `file:/a` become `/a`. */
 const withoutOrigin = (uri: string): string => uri.replace(/^[a-z][a-z\d+.-]*:(\/\/[^/]*|(?=\/))/i, "");
 
 /**
  * Resolves a path from a table's metadata. Undefined if it is not inside `root`: metadata is input like any other, and
  * must not choose which other files are read.
- * @param location where the table was when the path was written
+ * @param location Where the table was when the path was written.
  */
 export function resolveInside(root: string, written: string, location = root): string | undefined {
   const path = withoutOrigin(written);

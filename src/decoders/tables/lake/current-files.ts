@@ -21,7 +21,7 @@ const parentPath = (path: string): string => path.slice(0, path.lastIndexOf("/")
  */
 export class CurrentFiles {
   private readonly parts = new Map<string, Part>();
-  /** by folder: its files and subfolders in the snapshot, and whether a listing has had them */
+  /** The files and subfolders that each folder has in the snapshot, and whether a listing has returned them. */
   private readonly folders = new Map<string, Map<string, boolean>>();
   private readonly truncated = new Map<string, Gap>();
   private readonly skipped: Gap[] = [];
@@ -33,7 +33,7 @@ export class CurrentFiles {
     private readonly plan: Plan,
   ) {}
 
-  /** @param top the root of a table, or a folder below it */
+  /** @param top The root of a table, or a folder below it. */
   static async load(files: Files, top: string, signal: AbortSignal): Promise<CurrentFiles> {
     const current = new CurrentFiles(files, top, await planDirectory(files, top, signal));
     for (let index = 0; current.isApplied; index++) {
@@ -49,7 +49,7 @@ export class CurrentFiles {
     return this.plan.commit !== undefined;
   }
 
-  /** True: the metadata has the columns and partition values, so folder names do not count. */
+  /** True if the metadata has the columns and partition values, so folder names do not count. */
   get isSnapshot(): boolean {
     return this.plan.isSnapshot;
   }
@@ -109,7 +109,10 @@ export class CurrentFiles {
     ]);
   }
 
-  /** Undefined for a file that is not part of a snapshot, or has its own columns, as in a streaming sink. */
+  /**
+   * Opens a file as a part of its table. Returns undefined for a file that is not part of a snapshot, or has its own
+   * columns, as in a streaming sink.
+   */
   async open(path: string, signal: AbortSignal): Promise<Table | undefined> {
     const part = this.plan.isSnapshot ? this.parts.get(path) : undefined;
     return part && openSnapshotFile(this.files, this.plan, part, signal);

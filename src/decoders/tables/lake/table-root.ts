@@ -5,13 +5,16 @@ import { joinPath } from "../directory/paths";
 /** A format whose metadata says which data files are current. */
 export interface LakeFormat {
   readonly name: "Delta Lake" | "Iceberg" | "Hudi" | "Spark Structured Streaming";
-  /** the folder of its metadata */
+  /** The folder of its metadata. */
   readonly folder: string;
 }
 
 export const FILE_SINK: LakeFormat = { name: "Spark Structured Streaming", folder: SINK_LOG };
 
-/** Delta Lake comes first: the Iceberg metadata that UniForm adds to it may lag behind. */
+/**
+ * The formats in the order of detection. Delta Lake comes first: the Iceberg metadata that UniForm adds to it may lag
+ * behind.
+ */
 const FORMATS: readonly LakeFormat[] = [
   { name: "Delta Lake", folder: "_delta_log" },
   { name: "Iceberg", folder: "metadata" },
@@ -45,7 +48,10 @@ export async function findTable(
   return format ? { path: folder, format } : tableAbove(files, joinPath(folder, ""), signal);
 }
 
-/** A sink writes only into its partitions and its log. Another folder below it, such as a checkpoint, is not a part of it. */
+/**
+ * Whether a path may belong to a streaming sink. A sink writes only into its partitions and its log. Another folder
+ * below it, such as a checkpoint, is not a part of it.
+ */
 const mayBeInSink = (relative: string): boolean =>
   relative
     .split("/")
@@ -54,7 +60,7 @@ const mayBeInSink = (relative: string): boolean =>
 
 /**
  * The nearest table that contains a file or folder. Ancestors are probed rather than listed, since they may be huge.
- * @param inner ends with a slash if it is known to be a folder
+ * @param inner The path, which ends with a slash if it is known to be a folder.
  */
 export async function tableAbove(files: Folders, inner: string, signal: AbortSignal): Promise<TableRoot | undefined> {
   const ancestors = [...inner.matchAll(/\/(?=.)/g)].map(({ index }) => inner.slice(0, index));

@@ -13,7 +13,7 @@ export function inferColumnType(cells: readonly string[]): string {
   return TYPES.find(([, pattern]) => filled.every((cell) => pattern.test(cell)))?.[0] ?? "text";
 }
 
-/** `1.234,50 €`, `(12%)`, `31/12/2026 10:30` */
+/** Matches a number or time in a regional notation, such as `1.234,50 €`, `(12%)` or `31/12/2026 10:30`. */
 const LOCAL_FIGURE = /^[-+−(]?\p{Sc}? ?\d[-\d.,:/'\p{Zs}]*[\p{Sc}%]?\)?$/u;
 
 /** Whether a cell is a number, time or boolean, in any regional notation. */

@@ -15,7 +15,7 @@ const DOUBLE_BYTE = [
 
 /**
  * Detects the encoding from the start of a file. Without a plausible one it is UTF-8, whose invalid bytes are reported.
- * @param likely the encoding of another file of the same table
+ * @param likely The encoding of another file of the same table.
  */
 export function detectEncoding(sample: Uint8Array, likely = "utf-8"): string {
   const wide = detectWideEncoding(decodeHead(sample));
@@ -33,7 +33,7 @@ export function detectEncoding(sample: Uint8Array, likely = "utf-8"): string {
   return found?.encoding ?? (isWestern(bytes) ? "windows-1252" : "utf-8");
 }
 
-/** A few damaged cells, or a character that the sample cuts, do not make another encoding. */
+/** Whether a sample is UTF-8 apart from a few damaged cells, or a character that is cut at its end. */
 function isMostlyUtf8(sample: Uint8Array): boolean {
   const decoded = new TextDecoder("utf-8", { ignoreBOM: true }).decode(sample, { stream: true });
   const invalid = decoded.match(/\ufffd/g)?.length ?? 0;
@@ -49,7 +49,10 @@ function isValid(sample: Uint8Array, encoding: string): boolean {
   }
 }
 
-/** Accented letters stand between ASCII ones. Other code pages have runs of them, or letters where this has symbols. */
+/**
+ * Whether text looks Western European, where accented letters stand between ASCII ones. Other code pages have runs of
+ * them, or letters where this has symbols.
+ */
 function isWestern(bytes: string): boolean {
   const runs = bytes.match(/[\x80-\xff]+/g) ?? [];
   if (/[\x81\x8d\x8f\x90\x9d]|[a-z][\x82\x84\x87\x9f\xb1\xb3\xb9\xbf][a-z]|([\xa4-\xbf][@-~]){2}/.test(bytes))

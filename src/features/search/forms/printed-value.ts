@@ -33,7 +33,7 @@ const RESPELLED_WORD = /^-?\d[\d-]* \w|^-?\d+:\d\d:\d\d|^-?\d+(?:\.\d*0|\.\d{5,}
 /** Limits on the values that a printed number or time stands for. They may include more, and never miss one. */
 export interface PrintedRange {
   readonly kind: "number" | "time";
-  /** Both are included. Times are milliseconds since 1970, and count as UTC if they have no zone. */
+  /** The range includes both `from` and `to`. Times are milliseconds since 1970, and count as UTC if they have no zone. */
   readonly from: number;
   readonly to: number;
   /** A string can only take part in a match if it has the printed text or one of these, or stands under such a key. */
@@ -41,9 +41,9 @@ export interface PrintedRange {
 }
 
 export interface PrintedFinder {
-  /** true: the text stands for bytes */
+  /** True if the text stands for bytes. */
   readonly isBytes: boolean;
-  /** Set if the text is a number or a time alone. */
+  /** The values that the text may stand for, if it is only a number or a time. */
   readonly range?: PrintedRange;
   findIn(value: Decoded): MatchResult;
 }
@@ -93,7 +93,7 @@ function findRange(word: string): PrintedRange | undefined {
 const isRespelled = (word: string): boolean =>
   RESPELLED_WORD.test(word) && Boolean(isNumber(word) || readTime(word) || readDuration(word) || /^\/|\\x/.test(word));
 
-/** Undefined unless the operand of a condition begins like a collection, a call or bytes. */
+/** Parses an operand that begins like a collection, a call or bytes. Returns undefined for others. */
 export const parsePrintedOperand = (operand: string): Printed | undefined =>
   /^(?:[[({]|0x|[A-Z][\w.]*\()/.test(operand) ? parsePrinted(operand) : undefined;
 
@@ -105,7 +105,10 @@ export function compilePrintedEquality(operand: string): Test | undefined {
   return printed && compileTest(printed, false);
 }
 
-/** @param isRounded true: a fraction also stands for the numbers that a shell rounds to it */
+/**
+ * Compiles the test for a printed value.
+ * @param isRounded True if a fraction also stands for the numbers that a shell rounds to it.
+ */
 function compileTest(printed: Printed, isRounded: boolean): Test {
   const compile = (inner: Printed) => compileTest(inner, isRounded);
   switch (printed.is) {
@@ -142,7 +145,7 @@ function all(tests: readonly Test[], run: (test: Test, at: number) => Truth): Tr
   return result;
 }
 
-/** Shells sort sets and maps in their own way. */
+/** Matches items in any order, since shells sort sets and maps in their own way. */
 const matchUnordered = (tests: readonly Test[], items: readonly Decoded[] | undefined): Truth =>
   items?.length === tests.length &&
   all(tests, (test) => {
@@ -170,7 +173,10 @@ export function readBytes(value: Decoded): Uint8Array | undefined {
   return typeof base64 === "string" ? Buffer.from(base64, "base64") : value instanceof Uint8Array ? value : undefined;
 }
 
-/** @param mayBeWhole true: the bytes may be a whole stored value, which is decoded without the name of its format */
+/**
+ * Compiles the test for printed bytes.
+ * @param mayBeWhole True if the bytes may be a whole stored value, which is decoded without the name of its format.
+ */
 function compileBytes(bytes: Buffer, mayBeWhole = false): Test {
   const asText = bytes.toString();
   const asJson = asText.replace(/\s/g, "");
