@@ -1,7 +1,8 @@
-import type { ToSortKey } from "../../core/contract/search";
+import type { ToSortKey, Undecided } from "../../core/contract/search";
 import type { Operator, ValueType } from "../../core/expression/grammar";
 import { halfWidth } from "../../core/input/punctuation";
 import { readTime, type TimeZone } from "../../core/input/time";
+import { text } from "../../core/text";
 import { compareDurations, readDuration } from "../../core/values/compare-durations";
 import { compareNumbers, isNumber } from "../../core/values/compare-numbers";
 import type { Decoded } from "../../core/values/decoded";
@@ -92,6 +93,9 @@ const ordered =
     const compareTyped = pair ? undefined : compileTypedOrder(wanted, printed);
     const duration = readDuration(wanted);
     const incomparable = incomparableWith(operand);
+    const dependsOnMonth: Undecided = {
+      why: text("A duration cannot be compared with “{0}”: a month has no fixed length (28 to 31 days).", operand.text),
+    };
     const test = (wrapped: Decoded): Truth => {
       const value = unwrap(wrapped);
       const typedOrder = value === null ? undefined : compareTyped?.(wrapped);
@@ -108,7 +112,7 @@ const ordered =
       if (actualTime) return accepts(time.compare(actualTime));
       const actualDuration = duration && readDuration(actual);
       const order = actualDuration && compareDurations(actualDuration, duration);
-      if (order !== undefined) return accepts(order);
+      if (actualDuration) return order === undefined ? dependsOnMonth : accepts(order);
       if (typeOf(value) === "number" || value instanceof Uint8Array || readTime(actual)) return incomparable;
       // A word does not come before or after a number, but `1,50` may be one in another notation.
       if (number !== undefined)

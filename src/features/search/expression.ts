@@ -8,7 +8,7 @@ import {
   type ValueType,
 } from "../../core/expression/grammar";
 import { scanLexemes } from "../../core/expression/lexemes";
-import type { Failure } from "../../core/failure";
+import { Failure } from "../../core/failure";
 import { isRelativeTime } from "../../core/input/moment";
 import { halfWidth } from "../../core/input/punctuation";
 import { parseTime, readTypedTime, type TimeZone } from "../../core/input/time";
@@ -40,12 +40,7 @@ const EXPECTATIONS: Readonly<Record<GrammarError["expected"], Text>> = {
  * @param resolve Finds the fields of items that are not records, such as the columns of a table.
  */
 export function parseExpression(input: string, zone?: TimeZone, resolve = parseField): Condition {
-  if (input.length > MAX_EXPRESSION_LENGTH)
-    throw syntaxError(
-      input,
-      MAX_EXPRESSION_LENGTH,
-      text("it is longer than {0} characters", count(MAX_EXPRESSION_LENGTH)),
-    );
+  checkExpressionLength(input);
   const tokens = scanLexemes(input).map((lexeme) => readToken(lexeme, input));
   try {
     return parseTokens(tokens, new ConditionBuilder(input, zone, resolve));
@@ -54,6 +49,16 @@ export function parseExpression(input: string, zone?: TimeZone, resolve = parseF
     const why = withAdvice(EXPECTATIONS[error.expected], adviseOnError(error, tokens));
     throw syntaxError(input, error.found?.at ?? input.length, why);
   }
+}
+
+/** Throws a `Failure` if an expression is too long to be parsed. */
+export function checkExpressionLength({ length }: string): void {
+  if (length <= MAX_EXPRESSION_LENGTH) return;
+  throw new Failure({
+    code: "invalid",
+    what: text("The expression has {0} characters, but the limit is {1}.", count(length), count(MAX_EXPRESSION_LENGTH)),
+    fix: text("Shorten it, or split it into several queries."),
+  });
 }
 
 /** Syntax of other query languages, which would silently match nothing if it were taken for a text. */

@@ -12,7 +12,7 @@ import { findRowShape, type Row, type Table } from "../../decoders/table";
 import { findFixedText } from "../../features/search/cell-text";
 import { classifyColumnInput, explainUnknownColumn } from "../../features/search/column-input";
 import type { Condition, Truth } from "../../features/search/condition";
-import { parseExpression } from "../../features/search/expression";
+import { checkExpressionLength, parseExpression } from "../../features/search/expression";
 import { type Field, parseField } from "../../features/search/fields";
 import { explainFields, type UsedColumn } from "../../features/search/remarks";
 import { type ColumnPath, listColumnNames, locate } from "./column-names";
@@ -138,6 +138,8 @@ export function conditionFilter(
 }
 
 function parse(input: string, columnField: (path: string) => Field) {
+  // The fix below is only for mistakes in the syntax.
+  checkExpressionLength(input);
   try {
     // Tables show instants in UTC.
     return parseExpression(input, "UTC", columnField);
