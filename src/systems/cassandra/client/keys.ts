@@ -1,6 +1,7 @@
 import { readTypedTime } from "../../../core/input/time";
 import { Decimal, type Decoded } from "../../../core/values/decoded";
 import type { Column } from "./schema";
+import type { OwnTypes } from "./types";
 import { decodeCell } from "./values";
 
 /**
@@ -11,11 +12,21 @@ import { decodeCell } from "./values";
 export function keyText(columns: readonly Column[], values: readonly Uint8Array[]): string {
   const parts = columns.map(({ type }, index) => {
     const bytes = values[index] ?? new Uint8Array();
-    const text = plain(decodeCell(bytes, type, new Map()));
-    const isExact = text !== undefined && bytesOfText(type.name, text)?.equals(bytes);
+    const text = plain(decodeCell(bytes, type, NO_OWN_TYPES));
+    const isExact = text !== undefined && (isCanonical(type.name, text) || bytesOfText(type.name, text)?.equals(bytes));
     return isExact ? text : `${isText(type.name) ? NO_TEXT : ""}0x${Buffer.from(bytes).toString("hex")}`;
   });
   return parts.length === 1 ? `${parts[0]}` : parts.map((part) => part.replace(/[\\,]/g, "\\$&")).join(",");
+}
+
+const NO_OWN_TYPES: OwnTypes = new Map();
+
+/** Whether the text of a decoded value is known to give back its bytes, so that it need not be parsed to find out. */
+function isCanonical(type: string, text: string): boolean {
+  if (isText(type)) return !text.startsWith(NO_TEXT);
+  // Only a year of four digits can be typed.
+  if (type === "timestamp" || type === "date") return text[4] === "-";
+  return type in LENGTHS || type === "uuid" || type === "timeuuid";
 }
 
 /** The values of a key; undefined where the text is not one of these columns. */

@@ -35,6 +35,8 @@ export const isInternal = (keyspace: string): boolean =>
 export interface ReadLimits {
   readonly rows: number;
   readonly bytes: number;
+  /** The average size of the rows before, which saves the small first request that would find it out. */
+  readonly rowBytes?: number;
 }
 
 /** The limits of a page when many are read. Cassandra's drivers ask for as many rows. */
@@ -71,7 +73,7 @@ export async function select(
   const rows: Rows["rows"][number][] = [];
   let bytes = 0;
   let next = after;
-  for (let fitting = FIRST; ; ) {
+  for (let fitting = limits.rowBytes ? Math.floor(limits.bytes / limits.rowBytes) : FIRST; ; ) {
     const limit = Math.max(1, Math.min(limits.rows - rows.length, fitting));
     const query = { statement, values, limit, after: next, isBalanced };
     const response = await client.query(query, columns.length, signal).catch((error: unknown) => {

@@ -64,18 +64,21 @@ const SIMPLE: ReadonlyMap<string, (reader: Reader) => Decoded> = new Map([
 export const isShort = ({ name }: CqlType): boolean => SIMPLE.has(name) && name !== "blob";
 
 function decode(reader: Reader, type: CqlType, own: OwnTypes): Decoded {
+  reader.budget.spend();
+  const simple = SIMPLE.get(type.name);
+  if (!simple) return decodeComposite(reader, type, own);
+  // A number or a time may have no bytes at all, which is not null.
+  if (reader.left === 0) return type.name === "blob" ? new Uint8Array() : "";
+  const value = simple(reader);
+  reader.end();
+  return value;
+}
+
+/** This is apart from `decode`, which would otherwise allocate its closures for each simple value. */
+function decodeComposite(reader: Reader, type: CqlType, own: OwnTypes): Decoded {
   const { budget } = reader;
-  budget.spend();
   const { name, of } = type;
   const [first, second] = of;
-  const simple = SIMPLE.get(name);
-  if (simple) {
-    // A number or a time may have no bytes at all, which is not null.
-    if (reader.left === 0) return name === "blob" ? new Uint8Array() : "";
-    const value = simple(reader);
-    reader.end();
-    return value;
-  }
   const part = (inner: CqlType): Decoded => {
     const bytes = reader.left === 0 ? null : bytesIn(reader);
     return bytes === null ? null : budget.nest(decode, new Reader(bytes, budget), inner, own);

@@ -3,12 +3,11 @@ import type { Decoded } from "../../../core/values/decoded";
 import type { BulkItem, BulkPage, ReadBulkPage } from "../../kit/search/bulk-count";
 import type { BulkRequest } from "../../kit/search/walk-options";
 import type { Cell } from "../client/frames";
-import { keyText } from "../client/keys";
 import type { ResultColumns } from "../client/result-columns";
 import type { Columns } from "../client/schema";
 import { BULK_ROWS } from "../client/select";
 import { listColumns } from "../documents/document";
-import { FetchedRow, type SearchedPlace } from "./items";
+import { FetchedRow, formatRowName, type SearchedPlace } from "./items";
 import { narrowRows } from "./narrowed-rows";
 import { pickFields } from "./picked-fields";
 import type { ReadRowPage } from "./planned-rows";
@@ -46,13 +45,7 @@ class CountedRow implements BulkItem {
 
   /** It is written on demand, since few counts need it. */
   get name(): Uint8Array {
-    const { partition, clustering } = this.columns;
-    // A row without a clustering key is a whole partition, which may have only static columns.
-    const isPartition = !clustering.length || this.cells[partition.length] === null;
-    const [key, keyAt] = isPartition ? [partition, 0] : [clustering, partition.length];
-    // COMPACT STORAGE allows a clustering key without its last columns.
-    const values = this.cells.slice(keyAt, keyAt + key.length).filter((cell) => cell !== null);
-    return Buffer.from(keyText(key.slice(0, values.length), values));
+    return Buffer.from(formatRowName(this.columns, this.cells));
   }
 
   pick(names: ReadonlySet<string>): Decoded | undefined {

@@ -2,18 +2,19 @@
 import { type Address, child } from "../../../core/address";
 import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { DocumentPart } from "../../../core/contract/document";
+import type { SearchRequest } from "../../../core/contract/search";
 import type { Node } from "../../../core/contract/system";
-import { decodedJson } from "../../../core/values/decoded-json";
 import { DocumentDecoder } from "../../kit/decoded-value";
-import type { PrefetchedCollection } from "../../kit/search/reading";
+import type { Part, PrefetchedCollection } from "../../kit/search/reading";
 import type { ItemPage, ItemRequest, ReadItems } from "../../kit/search/walk-options";
 import type { Cell } from "../client/frames";
 import { keyText } from "../client/keys";
 import type { ResultColumns } from "../client/result-columns";
 import type { Columns } from "../client/schema";
-import { decodeCells, MAX_JSON_LENGTH } from "../documents/document";
+import { decodeCells } from "../documents/document";
 import type { RowSet } from "../tree/target";
 import type { View } from "../tree/view";
+import { formatRow, readPlainRow } from "./plain-row";
 
 export interface SearchedPlace {
   readonly view: View;
@@ -45,6 +46,16 @@ export const buildNode = (address: Address, kind: Node["kind"], label: string): 
   expandable: false,
   readable: true,
 });
+
+/** The name of a row whose cells begin with the primary key. */
+export function formatRowName({ partition, clustering }: Columns, cells: readonly Cell[]): string {
+  // A row without a clustering key is a whole partition, which may have only static columns.
+  const isPartition = !clustering.length || cells[partition.length] === null;
+  const [key, keyAt] = isPartition ? [partition, 0] : [clustering, partition.length];
+  // COMPACT STORAGE allows a clustering key without its last columns.
+  const values = cells.slice(keyAt, keyAt + key.length).filter((cell) => cell !== null);
+  return keyText(key.slice(0, values.length), values);
+}
 
 /** Finds the addresses of rows, whose cells begin with the primary key. */
 export class RowLocator {
@@ -96,7 +107,11 @@ export class FetchedRow implements PrefetchedCollection {
     private readonly cells: readonly Cell[],
   ) {}
 
-  readPlain(): undefined {}
+  readPlain({ filter }: SearchRequest): Part | undefined {
+    const { columns, cells } = this;
+    const row = filter.mask || columns.all[0]?.name === JSON_COLUMN ? undefined : readPlainRow(columns, cells);
+    return row && { contents: [row], bytes: row.size };
+  }
 
   async read(signal: AbortSignal): Promise<DocumentPart> {
     const { place, columns, cells } = this;
@@ -104,7 +119,7 @@ export class FetchedRow implements PrefetchedCollection {
     if (json) return { bytes: Buffer.from(json), total: json.length, language: "json" };
     const blobs = place.decoder && new DocumentDecoder(place.decoder, signal);
     const row = await decodeCells(place.target, columns, cells, blobs);
-    const bytes = Buffer.from(`${decodedJson(row, { maxLength: MAX_JSON_LENGTH })}\n`);
+    const bytes = Buffer.from(formatRow(row));
     return { bytes, total: bytes.length, language: "json" };
   }
 

@@ -21,14 +21,18 @@ export function pickFields(
     if (!names.has(name)) continue;
     const value = decodeCell(cells[index] ?? null, type, own);
     if (type.name === "blob" && value !== null) return undefined;
-    const field =
-      typeof value === "string" || Number.isSafeInteger(value)
-        ? value
-        : parseGeneratedJson(decodedLine(value, MAX_JSON_LENGTH));
+    const field = toJsonField(value);
     if (field === undefined) return undefined;
     fields.set(name, field);
   }
   return fields;
+}
+
+/** A decoded cell as parsing the row's JSON returns it. Undefined if it is beyond the parser's limits. */
+export function toJsonField(value: Decoded): Decoded | undefined {
+  if (typeof value === "string" || typeof value === "boolean" || value === null) return value;
+  if (Number.isSafeInteger(value) && !Object.is(value, -0)) return value;
+  return parseGeneratedJson(decodedLine(value, MAX_JSON_LENGTH));
 }
 
 /** Types that are nested more deeply count as binary. */

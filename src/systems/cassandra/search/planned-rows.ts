@@ -53,10 +53,10 @@ export function readPlannedRows(
     };
 
   const scanTable =
-    (after?: Uint8Array): ReadRowPage =>
+    (after?: Uint8Array, rowBytes?: number): ReadRowPage =>
     async (signal) => {
-      const { rows, bytes, next } = await select(client, query, limits, signal, after);
-      return { rows: rows.filter(isNew), bytes, way: "tableScan", next: next && scanTable(next) };
+      const { rows, bytes, next } = await select(client, query, { ...limits, rowBytes }, signal, after);
+      return { rows: rows.filter(isNew), bytes, way: "tableScan", next: next && scanTable(next, bytes / rows.length) };
     };
 
   const scanKeys =

@@ -9,9 +9,9 @@ import { listColumns } from "../documents/document";
 import { PARTIAL_KEY } from "../tree/rows";
 import { type ChainedPage, FetchedRow, RowLocator, type SearchedPlace } from "./items";
 import { narrowRows } from "./narrowed-rows";
-import { compileExclusion } from "./picked-fields";
 import type { ReadPlan } from "./plan";
 import type { ReadRowPage, RowPage } from "./planned-rows";
+import { prefilterRows } from "./prefilter-rows";
 
 /** A page of contents is small enough for the first rows to appear at once. */
 const PAGES = { names: BULK_ROWS, contents: { ...BULK_ROWS, rows: 1_000 } };
@@ -25,7 +25,7 @@ export async function readSearchedRows(
   const { constraint, pass, table } = first;
   const request = { constraint, names: pass === "names" ? new Set<string>() : undefined, sort: table?.sort };
   const { columns, plan, read: readFirst } = await narrowRows(view, target, request, PAGES[pass], signal);
-  const selected = { all: listColumns(columns), own: columns.own };
+  const selected = { ...columns, all: listColumns(columns) };
   const locator = new RowLocator(place, columns);
   // The name of a partition can be a hit of its own.
   const listsPartitions = pass === "names" && target.partition === undefined && columns.clustering.length > 0;
@@ -38,17 +38,14 @@ export async function readSearchedRows(
     const contents: FetchedRow[] = [];
     let partial = 0;
     let ruledOut = 0;
-    const cannotMatch =
-      pass === "names"
-        ? () => filter && !filter.matchesName
-        : filter?.projection && compileExclusion(selected, filter.projection);
-    for (const cells of rows) {
+    const cannotMatch = filter && prefilterRows(rows, selected, filter, pass);
+    for (const [at, cells] of rows.entries()) {
       if (listsPartitions && cells[columns.partition.length] !== null) {
         const partition = locator.findPartition(cells);
         if (partition !== lastPartition) nodes.push(partition);
         lastPartition = partition;
       }
-      if (cells[keyLength - 1] !== null && cannotMatch?.(cells)) {
+      if (cells[keyLength - 1] !== null && cannotMatch?.(at)) {
         ruledOut++;
         continue;
       }

@@ -1,3 +1,4 @@
+import { segmentBytes, segmentText } from "../../../core/address";
 import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { SearchSource } from "../../../core/contract/search";
 import { Failure } from "../../../core/failure";
@@ -25,6 +26,11 @@ export function createSearch(
 ): SearchSource {
   const walk = new WalkSearch(session, {
     together: 4,
+    // A Buffer comes from a pool, which costs far less than memory of its own for each row.
+    name({ address }) {
+      const last = address.path.at(-1) ?? "";
+      return Buffer.from(segmentText(last) ?? segmentBytes(last));
+    },
     counted: "cassandra.row",
     async hasFolder(address, signal) {
       const target = parseRowSet(address);
@@ -52,9 +58,12 @@ export function createSearch(
     async search(address, request, signal) {
       if (request.statement && !parseRowSet(address))
         throw new Failure({ code: "invalid", what: text("A CQL query needs the address of a table.") });
-      const { text: wanted = "" } = request.filter;
+      const { text: wanted = "", literal } = request.filter;
       const filter = /^-?\d+(?:\.\d{1,4})?$/.test(wanted)
-        ? withRespelling(request.filter, (json) => respellRounded(json, wanted))
+        ? {
+            ...withRespelling(request.filter, (json) => respellRounded(json, wanted)),
+            literal: literal && { ...literal, missesTypedValues: true },
+          }
         : request.filter;
       return walk.search(address, { ...request, filter: withColumnOrders(filter, view, signal) }, signal);
     },

@@ -27,6 +27,11 @@ const TRUNCATED = text("Long members or fields are truncated, and their rest was
 /** The marker of a binary member in generated JSON. It cannot match inside a string, where the quotes would be escaped. */
 const BINARY_MEMBER = /\{\s*"base64": ?"([A-Za-z0-9+/=]+)"/g;
 
+const MARK_NAMES: ReadonlySet<string> = new Set(["base64", "clipped", "$omitted"]);
+
+/** Whether generated JSON has this name for what it does not show. A search then decodes more, or reports a gap. */
+export const isMarkName = (name: string): boolean => MARK_NAMES.has(name) || name.includes(INCOMPLETE_MARK);
+
 const UNNAMED: ValueSource = { name: "", role: "value" };
 
 /** Reads a value, or a document that the system generates, from its first part on. */

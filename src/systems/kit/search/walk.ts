@@ -359,7 +359,9 @@ export class Walk {
       const stored = this.options.name?.(node) ?? segmentBytes(node.address.path.at(-1) ?? "");
       const name = maskName?.(stored) ?? stored;
       // A title is a label of this extension, not a name from the server.
-      const found = matchName(filter, name, node.title || name !== stored ? undefined : (node.name ?? node.label));
+      const found =
+        filter.matchesName &&
+        matchName(filter, name, node.title || name !== stored ? undefined : (node.name ?? node.label));
       const isContent = found === undefined && node.readable && !this.options.repeats?.(node);
       this.hasFiles ||= node.tabular === true && node.readable;
       if (this.reads === "contents") {
@@ -480,7 +482,10 @@ export class Walk {
 
   private async readContents(request: SearchRequest, signal: AbortSignal): Promise<void> {
     let bytes = 0;
-    const reading = this.contents.slice(0, this.options.together ?? TOGETHER).filter((content, at) => {
+    // The limit of a system spares its server, which has no more work with fetched contents.
+    const hasOnlyFetched = this.contents.slice(0, TOGETHER).every(isFetched);
+    const together = Math.max(this.options.together ?? TOGETHER, hasOnlyFetched ? TOGETHER : 1);
+    const reading = this.contents.slice(0, together).filter((content, at) => {
       bytes += content.size || (request.entries ? SHORT_VALUE_BYTES : 0);
       return at === 0 || bytes < TOGETHER_BYTES;
     });
@@ -493,7 +498,7 @@ export class Walk {
         .filter((content) => !isFetched(content) && !awaitsPrefetch(content))
         .map((content) => this.readContent(content, request, signal)),
     ]);
-    this.contents = this.contents.filter(({ isDone }) => !isDone);
+    this.contents.splice(0, reading.length, ...reading.filter(({ isDone }) => !isDone));
     for (const result of results) if (result.status === "rejected") throw result.reason;
   }
 
@@ -606,9 +611,14 @@ const awaitsPrefetch = (content: ContentSearch | BulkCount): content is ContentS
   content instanceof ContentSearch && content.awaitsPrefetch && !content.isDone;
 
 /** A count needs no names. Nor does a database if only contents can match, and listing them would read all of it. */
-function skipsNames({ sink, statement, table, filter }: SearchRequest, { keys, items }: WalkOptions): boolean {
+function skipsNames(
+  { sink, statement, table, filter, asksFirst }: SearchRequest,
+  { keys, items }: WalkOptions,
+): boolean {
   if (sink) return !keys;
-  return items !== undefined && Boolean(statement || table || (filter.constraint && !filter.matchesName));
+  // Without a constraint, the question before a large search needs the number of items.
+  const needsNames = filter.matchesName || (asksFirst && !filter.constraint);
+  return items !== undefined && Boolean(statement || table || !needsNames);
 }
 
 /** The request without the shortcuts of its filter that would skip what it asks for. */

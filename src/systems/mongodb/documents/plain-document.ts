@@ -1,13 +1,10 @@
 import { usesShortcuts } from "../../../core/shortcuts";
-import { INCOMPLETE_MARK } from "../../kit/decoded-value";
 import type { Content, DecodedContent } from "../../kit/search/items";
-import { decodeDocument } from "../../kit/search/read-value";
+import { decodeDocument, isMarkName } from "../../kit/search/read-value";
 import { decodeValue, MAX_DIRECT_BYTES, MAX_DIRECT_DEPTH, readName } from "../bson/decoded";
 import { eachOffset, TYPE } from "../bson/elements";
 import { laidOut } from "./documents";
 
-/** The names that a document has for what it does not show. A search decodes more for them, or reports a gap. */
-const SPECIAL_NAMES: ReadonlySet<string> = new Set(["base64", "clipped", "$omitted"]);
 const UUID = { subtype: 4, bytes: 21 };
 /** The type and name of an `_id` that is an ObjectId, as four bytes. */
 const OBJECT_ID_FIELD = Buffer.from("\x07_id").readInt32LE();
@@ -18,7 +15,7 @@ export function isPlain(bytes: Buffer, from = 0, to = bytes.length, depth = 0): 
   let isSoFar = true;
   eachOffset(bytes, from, to, (type, nameAt, begin, end) => {
     const name = readName(bytes, nameAt, begin - 1);
-    if (SPECIAL_NAMES.has(name) || name.includes(INCOMPLETE_MARK) || type === TYPE.codeWithScope) isSoFar = false;
+    if (isMarkName(name) || type === TYPE.codeWithScope) isSoFar = false;
     else if (type === TYPE.document || type === TYPE.array) isSoFar = isPlain(bytes, begin, end, depth + 1);
     else if (type === TYPE.binary) isSoFar = bytes[begin + 4] === UUID.subtype && end - begin === UUID.bytes;
     return !isSoFar;
