@@ -1,7 +1,8 @@
 import { createHash } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { clip } from "../core/bytes";
-import type { Connection, Fact, Field, System, Value } from "../core/contract/system";
+import type { Fact } from "../core/contract/fact";
+import type { Connection, Field, System, Value } from "../core/contract/system";
 import { count, type Text, text, verbatim } from "../core/text";
 import { isOwnScope, type Profile } from "./profile";
 import { HASHED_DEFAULTS } from "./stored";

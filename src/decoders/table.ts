@@ -1,6 +1,6 @@
 import type { Coverage, Gap } from "../core/contract/coverage";
+import type { Fact } from "../core/contract/fact";
 import type { TableRemark, ValueShape } from "../core/contract/search";
-import type { Fact } from "../core/contract/system";
 import { coverageOf } from "../core/coverage";
 import type { Decoded } from "../core/values/decoded";
 import type { DecimalMark } from "../core/values/number-format";

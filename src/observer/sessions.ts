@@ -8,6 +8,7 @@ import type { DirectorySource } from "../core/contract/disk-usage";
 import type { DocumentPart, DocumentStatus } from "../core/contract/document";
 import type { EditSource } from "../core/contract/edit";
 import type { EntryPage, EntryRequest } from "../core/contract/entries";
+import type { Fact } from "../core/contract/fact";
 import type { FileCopySource } from "../core/contract/file-copy";
 import type { Histogram, HistogramScope } from "../core/contract/histogram";
 import type { JobQueueSource } from "../core/contract/job-queues";
@@ -18,7 +19,6 @@ import type { SearchRequest, SearchStep } from "../core/contract/search";
 import type { SentLog } from "../core/contract/sent";
 import type {
   Connection,
-  Fact,
   LevelSignal,
   Node,
   Page,

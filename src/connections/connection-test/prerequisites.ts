@@ -1,5 +1,6 @@
+import type { Fact } from "../../core/contract/fact";
 import type { Server, TlsSettings } from "../../core/contract/server";
-import type { Fact, System, Values } from "../../core/contract/system";
+import type { System, Values } from "../../core/contract/system";
 import { withDeadline } from "../../core/deadline";
 import { remembered } from "../../core/secrets/known-secrets";
 import { english, render, text, time, verbatim } from "../../core/text";

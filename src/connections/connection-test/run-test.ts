@@ -1,6 +1,7 @@
 import { root } from "../../core/address";
+import type { Fact } from "../../core/contract/fact";
 import type { Server } from "../../core/contract/server";
-import type { Connection, Fact, Session, System } from "../../core/contract/system";
+import type { Connection, Session, System } from "../../core/contract/system";
 import { withDeadline } from "../../core/deadline";
 import { type FailureCode, isFailure } from "../../core/failure";
 import { text, verbatim } from "../../core/text";

@@ -1,8 +1,8 @@
 import { lookup } from "node:dns/promises";
 import { isIP } from "node:net";
 import type { PeerCertificate, TLSSocket } from "node:tls";
+import type { Fact } from "../../core/contract/fact";
 import type { Server } from "../../core/contract/server";
-import type { Fact } from "../../core/contract/system";
 import { hasCode, isFailure } from "../../core/failure";
 import { duration, text, time, verbatim } from "../../core/text";
 import { getForwardProxy } from "../../systems/kit/connection/forward-proxy";

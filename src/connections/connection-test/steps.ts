@@ -1,5 +1,5 @@
 import { formatSuggestion } from "../../core/address-mapping";
-import type { Fact } from "../../core/contract/system";
+import type { Fact } from "../../core/contract/fact";
 import { endable, withDeadline } from "../../core/deadline";
 import { asFailure, type FailureParts } from "../../core/failure";
 import { textWithoutSecrets } from "../../core/secrets/known-secrets";

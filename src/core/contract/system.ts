@@ -11,6 +11,7 @@ import type { DirectorySource } from "./disk-usage";
 import type { DocumentPart, DocumentStatus } from "./document";
 import type { Edit, EditSource } from "./edit";
 import type { CollectionType, EntrySource } from "./entries";
+import type { Fact } from "./fact";
 import type { FileCopySource } from "./file-copy";
 import type { HealthSource } from "./health";
 import type { JobQueueSource } from "./job-queues";
@@ -479,19 +480,6 @@ export type NodeTraits = Pick<
 export const CONNECTION_KIND = "connection";
 
 export type Tone = "muted" | "warning" | "error" | "success";
-
-export interface Fact {
-  readonly label: Text;
-  readonly value: Text;
-  /** True if the value explains itself, as "3 keys" does, so a tooltip omits the label. */
-  readonly isSelfExplanatory?: boolean;
-  /** A short line that a tooltip shows while the fact itself is folded. */
-  readonly brief?: Text;
-  /** The beginning of the node's content, which is shown below the other facts. */
-  readonly content?: string;
-  /** True if the fact could not be read, and `value` says why. A value that begins with "unknown" implies it. */
-  readonly isMissing?: boolean;
-}
 
 /** Takes the next bytes of a stream. If it returns a promise, the stream waits for that. */
 export type TakeBytes = (bytes: Uint8Array) => Promise<void> | undefined;

@@ -1,7 +1,7 @@
 import { BoundedMap } from "../../core/collections/bounded-map";
 import type { Gap } from "../../core/contract/coverage";
+import type { Fact } from "../../core/contract/fact";
 import type { TableRemark } from "../../core/contract/search";
-import type { Fact } from "../../core/contract/system";
 import { coverageOf, coverageWarning, mergeGaps } from "../../core/coverage";
 import type { PathSelection } from "../../core/names/path-pattern";
 import { count, joinSentences, type Text, text, time, verbatim } from "../../core/text";

@@ -1,7 +1,7 @@
 import { type FileMetaData, parquetMetadata, type RowGroup } from "hyparquet";
 import type { Gap } from "../../core/contract/coverage";
+import type { Fact } from "../../core/contract/fact";
 import type { TableRemark } from "../../core/contract/search";
-import type { Fact } from "../../core/contract/system";
 import { gap, mergeGaps } from "../../core/coverage";
 import { TimeSlice } from "../../core/deadline";
 import { count, size, text, verbatim } from "../../core/text";

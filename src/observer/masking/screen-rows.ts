@@ -1,6 +1,7 @@
 // What agents get of rows and facts. Only what is known to have no stored value passes.
 import { type Address, shownPath } from "../../core/address";
-import type { Fact, Node, Page, PageRequest } from "../../core/contract/system";
+import type { Fact } from "../../core/contract/fact";
+import type { Node, Page, PageRequest } from "../../core/contract/system";
 import { type Text, text } from "../../core/text";
 import { WITHHELD } from "../../features/masking/mask";
 import type { Observer } from "../observer";

@@ -1,6 +1,7 @@
 import type { ApiCompleteness, ApiContent, ApiFact, ApiPage } from "../../api";
 import type { Address } from "../../core/address";
-import type { Fact, Node, PageRequest, Range } from "../../core/contract/system";
+import type { Fact } from "../../core/contract/fact";
+import type { Node, PageRequest, Range } from "../../core/contract/system";
 import { gap, missingGap } from "../../core/coverage";
 import { Failure } from "../../core/failure";
 import { matcher } from "../../core/names/matcher";

@@ -1,5 +1,6 @@
 import { type Address, root } from "../../core/address";
-import type { Connection, Fact, Page, Session, SessionContext } from "../../core/contract/system";
+import type { Fact } from "../../core/contract/fact";
+import type { Connection, Page, Session, SessionContext } from "../../core/contract/system";
 import { coverageOf, gap } from "../../core/coverage";
 import { Failure, hasCode, isFailure, nothingAt } from "../../core/failure";
 import { count, type Text, text, verbatim } from "../../core/text";

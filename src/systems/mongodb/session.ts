@@ -1,7 +1,8 @@
 import { type Address, root } from "../../core/address";
 import { shown } from "../../core/bytes";
+import type { Fact } from "../../core/contract/fact";
 import type { SearchSource } from "../../core/contract/search";
-import type { Connection, Fact, PageRequest, Session, SessionContext, Suggestion } from "../../core/contract/system";
+import type { Connection, PageRequest, Session, SessionContext, Suggestion } from "../../core/contract/system";
 import { coverageOf } from "../../core/coverage";
 import { Failure, hasCode, orUnknown } from "../../core/failure";
 import { matcher } from "../../core/names/matcher";

@@ -1,5 +1,6 @@
 import { Listeners } from "../../core/collections/listeners";
-import type { Fact, Node } from "../../core/contract/system";
+import type { Fact } from "../../core/contract/fact";
+import type { Node } from "../../core/contract/system";
 import type { Extra, Overlay } from "./rows";
 
 /** Combines the overlays of one tree, which are added when the features load. */

@@ -1,6 +1,7 @@
 import { type Address, connectionAddress, formatAddress } from "../../core/address";
 import type { Gap } from "../../core/contract/coverage";
-import { CONNECTION_KIND, type Connection, type Fact, type Node, type Tone } from "../../core/contract/system";
+import type { Fact } from "../../core/contract/fact";
+import { CONNECTION_KIND, type Connection, type Node, type Tone } from "../../core/contract/system";
 import type { Failure } from "../../core/failure";
 import type { Text } from "../../core/text";
 

@@ -1,5 +1,5 @@
+import type { Fact } from "../../../core/contract/fact";
 import type { TableRemark } from "../../../core/contract/search";
-import type { Fact } from "../../../core/contract/system";
 import type { Decoded } from "../../../core/values/decoded";
 import type { PartitionCells } from "../../column-scan";
 import type { Column, Table } from "../../table";

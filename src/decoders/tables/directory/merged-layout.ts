@@ -1,4 +1,4 @@
-import type { Fact } from "../../../core/contract/system";
+import type { Fact } from "../../../core/contract/fact";
 import { count, text, verbatim } from "../../../core/text";
 import type { Decoded } from "../../../core/values/decoded";
 import type { PartitionCells } from "../../column-scan";

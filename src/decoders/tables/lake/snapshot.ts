@@ -1,6 +1,6 @@
 import type { Gap } from "../../../core/contract/coverage";
+import type { Fact } from "../../../core/contract/fact";
 import type { TableRemark } from "../../../core/contract/search";
-import type { Fact } from "../../../core/contract/system";
 import type { Decoded } from "../../../core/values/decoded";
 import type { Part } from "../parts";
 import type { TableCommit } from "./table-log";

@@ -1,5 +1,5 @@
 import type { RowGroup, Statistics } from "hyparquet";
-import type { Fact } from "../../../core/contract/system";
+import type { Fact } from "../../../core/contract/fact";
 import { count, size, text, verbatim } from "../../../core/text";
 import { decodedJson } from "../../../core/values/decoded-json";
 import { type ColumnBound, type ColumnStatistics, compareBounds } from "../../column-statistics";

@@ -1,6 +1,7 @@
 import { child } from "../../../core/address";
 import { shown } from "../../../core/bytes";
-import type { Fact, Node, Page, PageRequest } from "../../../core/contract/system";
+import type { Fact } from "../../../core/contract/fact";
+import type { Node, Page, PageRequest } from "../../../core/contract/system";
 import { coverageOf, gap } from "../../../core/coverage";
 import { Failure, orUnknown } from "../../../core/failure";
 import { size, type Text, text, verbatim } from "../../../core/text";

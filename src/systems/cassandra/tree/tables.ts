@@ -1,7 +1,8 @@
 import { child } from "../../../core/address";
 import { clip, shown } from "../../../core/bytes";
 import type { Gap } from "../../../core/contract/coverage";
-import type { Fact, Node, Page, PageRequest } from "../../../core/contract/system";
+import type { Fact } from "../../../core/contract/fact";
+import type { Node, Page, PageRequest } from "../../../core/contract/system";
 import { coverageOf } from "../../../core/coverage";
 import { Failure, orUnknown } from "../../../core/failure";
 import { matcher } from "../../../core/names/matcher";

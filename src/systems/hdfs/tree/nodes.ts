@@ -1,6 +1,7 @@
 import { type Address, child } from "../../../core/address";
 import { shown } from "../../../core/bytes";
-import type { Fact, Node } from "../../../core/contract/system";
+import type { Fact } from "../../../core/contract/fact";
+import type { Node } from "../../../core/contract/system";
 import { Failure, hasCode, isFailure } from "../../../core/failure";
 import { shortenTaskOutput } from "../../../core/frameworks/hadoop-output";
 import { age, count, duration, plural, size, type Text, text, time, verbatim } from "../../../core/text";

@@ -1,4 +1,4 @@
-import type { Fact } from "../../../core/contract/system";
+import type { Fact } from "../../../core/contract/fact";
 import { orFailure } from "../../../core/failure";
 import { type Text, text, verbatim } from "../../../core/text";
 import type { Cluster } from "../client/cluster";

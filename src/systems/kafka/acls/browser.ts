@@ -1,6 +1,7 @@
 import { type Address, child } from "../../../core/address";
 import type { DocumentPart } from "../../../core/contract/document";
-import type { Fact, Node, Page, PageRequest, Range } from "../../../core/contract/system";
+import type { Fact } from "../../../core/contract/fact";
+import type { Node, Page, PageRequest, Range } from "../../../core/contract/system";
 import { Failure, nothingAt } from "../../../core/failure";
 import { nameMatcher } from "../../../core/names/stored-forms";
 import { text } from "../../../core/text";

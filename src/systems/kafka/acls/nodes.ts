@@ -1,6 +1,7 @@
 import { type Address, child } from "../../../core/address";
 import { shown } from "../../../core/bytes";
-import type { Fact, Node } from "../../../core/contract/system";
+import type { Fact } from "../../../core/contract/fact";
+import type { Node } from "../../../core/contract/system";
 import { count, plural, type Text, text, verbatim } from "../../../core/text";
 import type { Acl } from "./entries";
 import { type AclIndex, type AclSelection, getEntryKey } from "./target";

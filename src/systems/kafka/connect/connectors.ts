@@ -2,10 +2,10 @@ import { hash } from "node:crypto";
 import { type Address, segmentText, shownPath } from "../../../core/address";
 import { clip, shown } from "../../../core/bytes";
 import type { DocumentPart } from "../../../core/contract/document";
+import type { Fact } from "../../../core/contract/fact";
 import type { ConsumerFailures, GroupConnector } from "../../../core/contract/lag";
 import type {
   Connection,
-  Fact,
   LevelSignal,
   Node,
   Page,

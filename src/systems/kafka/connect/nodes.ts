@@ -1,5 +1,6 @@
 import { clip, shown } from "../../../core/bytes";
-import type { Fact, Node } from "../../../core/contract/system";
+import type { Fact } from "../../../core/contract/fact";
+import type { Node } from "../../../core/contract/system";
 import { type Failure, isFailure } from "../../../core/failure";
 import { count, type Text, text, verbatim } from "../../../core/text";
 import { addressIn, type CallContext } from "../call-context";

@@ -1,7 +1,7 @@
 import { withoutCutCharacter } from "../../../core/binary/utf8-character";
 import { clip, shown, utf8 } from "../../../core/bytes";
 import type { Decoding } from "../../../core/contract/decoding";
-import type { Fact } from "../../../core/contract/system";
+import type { Fact } from "../../../core/contract/fact";
 import { type Text, text, verbatim } from "../../../core/text";
 import { decodedJson, decodedLine } from "../../../core/values/decoded-json";
 import { decodingText } from "../../../decoders/decoding-text";

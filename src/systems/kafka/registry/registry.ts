@@ -1,5 +1,6 @@
 import type { RegisteredSchema, SchemaRegistry } from "../../../core/contract/decoding";
-import type { Fact, SessionContext, Values } from "../../../core/contract/system";
+import type { Fact } from "../../../core/contract/fact";
+import type { SessionContext, Values } from "../../../core/contract/system";
 import { withDeadline } from "../../../core/deadline";
 import { Failure, type FailureCode, type FailureParts, hasCode, isFailure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";

@@ -1,5 +1,6 @@
 import { shown } from "../../../core/bytes";
-import type { Fact, Node, Page, PageRequest, Tone } from "../../../core/contract/system";
+import type { Fact } from "../../../core/contract/fact";
+import type { Node, Page, PageRequest, Tone } from "../../../core/contract/system";
 import { coverageOf, gap } from "../../../core/coverage";
 import { isFailure, orFailure } from "../../../core/failure";
 import { count, size, type Text, text, verbatim } from "../../../core/text";

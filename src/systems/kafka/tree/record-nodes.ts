@@ -1,5 +1,6 @@
 import { utf8 } from "../../../core/bytes";
-import type { Fact, Node } from "../../../core/contract/system";
+import type { Fact } from "../../../core/contract/fact";
+import type { Node } from "../../../core/contract/system";
 import { TimeSlice } from "../../../core/deadline";
 import { shortAge, size, type Text, text, time, verbatim } from "../../../core/text";
 import { addressIn, type CallContext } from "../call-context";

@@ -1,4 +1,5 @@
-import type { Fact, Node, Page, PageRequest, Suggestion } from "../../../core/contract/system";
+import type { Fact } from "../../../core/contract/fact";
+import type { Node, Page, PageRequest, Suggestion } from "../../../core/contract/system";
 import { hasCode, isFailure, orFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { buildPage, fixedPage } from "../../kit/paging";

@@ -1,6 +1,7 @@
 import type { Address } from "../../../core/address";
 import { shown } from "../../../core/bytes";
-import type { Fact, Node, Page, PageRequest } from "../../../core/contract/system";
+import type { Fact } from "../../../core/contract/fact";
+import type { Node, Page, PageRequest } from "../../../core/contract/system";
 import { coverageOf, gap } from "../../../core/coverage";
 import { Failure } from "../../../core/failure";
 import { count, text, verbatim } from "../../../core/text";

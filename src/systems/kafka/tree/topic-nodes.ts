@@ -1,4 +1,5 @@
-import type { Fact, Node, Page, PageRequest } from "../../../core/contract/system";
+import type { Fact } from "../../../core/contract/fact";
+import type { Node, Page, PageRequest } from "../../../core/contract/system";
 import { isFailure, orFailure } from "../../../core/failure";
 import { count, plural, type Text, text, verbatim } from "../../../core/text";
 import { inSense } from "../../../core/wording/in-sense";

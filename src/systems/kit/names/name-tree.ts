@@ -1,14 +1,8 @@
 import { type Address, child, formatAddress } from "../../../core/address";
 import { shown, utf8 } from "../../../core/bytes";
 import type { Gap } from "../../../core/contract/coverage";
-import {
-  type Fact,
-  getApiDetail,
-  type Node,
-  type Page,
-  type PageRequest,
-  type Suggestion,
-} from "../../../core/contract/system";
+import type { Fact } from "../../../core/contract/fact";
+import { getApiDetail, type Node, type Page, type PageRequest, type Suggestion } from "../../../core/contract/system";
 import { coverageOf } from "../../../core/coverage";
 import { throwIfAborted } from "../../../core/deadline";
 import { Failure, isFailure, nothingAt } from "../../../core/failure";

@@ -1,5 +1,5 @@
 import { shown } from "../../../core/bytes";
-import type { Fact } from "../../../core/contract/system";
+import type { Fact } from "../../../core/contract/fact";
 import { count, duration, size, type Text, text, verbatim } from "../../../core/text";
 import type { Client } from "./client";
 

@@ -1,7 +1,8 @@
 import { type Address, child } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { DocumentStatus } from "../../../core/contract/document";
-import type { Fact, Node, SessionContext } from "../../../core/contract/system";
+import type { Fact } from "../../../core/contract/fact";
+import type { Node, SessionContext } from "../../../core/contract/system";
 import { duration, expiry, size, type Text, text, verbatim } from "../../../core/text";
 import { MAX_RESCAN_KEYS } from "../../kit/names/followed-names";
 import { Keyspaces } from "../../kit/names/keyspaces";

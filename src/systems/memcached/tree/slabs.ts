@@ -1,5 +1,6 @@
 import { type Address, child } from "../../../core/address";
-import type { Fact, Node, Page, PageRequest } from "../../../core/contract/system";
+import type { Fact } from "../../../core/contract/fact";
+import type { Node, Page, PageRequest } from "../../../core/contract/system";
 import { count, duration, size, type Text, text, verbatim } from "../../../core/text";
 import { countText } from "../../kit/names/name-tree";
 import { buildPage, slicePage } from "../../kit/paging";

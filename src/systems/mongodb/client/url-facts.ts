@@ -1,5 +1,5 @@
 import { shown } from "../../../core/bytes";
-import type { Fact } from "../../../core/contract/system";
+import type { Fact } from "../../../core/contract/fact";
 import { text, verbatim } from "../../../core/text";
 import { ignoredOptions, type Location } from "./location";
 import { LOCAL_LOOKUP } from "./srv";

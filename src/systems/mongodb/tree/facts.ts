@@ -1,5 +1,5 @@
 import { clip, shown } from "../../../core/bytes";
-import type { Fact } from "../../../core/contract/system";
+import type { Fact } from "../../../core/contract/fact";
 import { isFailure, orFailure } from "../../../core/failure";
 import { count, duration, size, text, time, verbatim } from "../../../core/text";
 import { inSense } from "../../../core/wording/in-sense";

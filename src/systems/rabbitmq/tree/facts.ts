@@ -1,5 +1,5 @@
 import { shown } from "../../../core/bytes";
-import type { Fact } from "../../../core/contract/system";
+import type { Fact } from "../../../core/contract/fact";
 import { orUnknown } from "../../../core/failure";
 import { age, count, size, type Text, text, verbatim } from "../../../core/text";
 import { inSense } from "../../../core/wording/in-sense";

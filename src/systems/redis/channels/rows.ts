@@ -1,7 +1,8 @@
 import { type Address, child } from "../../../core/address";
 import { shown, utf8 } from "../../../core/bytes";
 import type { Gap } from "../../../core/contract/coverage";
-import type { Fact, Node, Page, PageRequest } from "../../../core/contract/system";
+import type { Fact } from "../../../core/contract/fact";
+import type { Node, Page, PageRequest } from "../../../core/contract/system";
 import { coverageOf, gap } from "../../../core/coverage";
 import { Failure, hasCode, isFailure, orFailure } from "../../../core/failure";
 import { count, plural, type Text, text, verbatim } from "../../../core/text";

@@ -1,4 +1,4 @@
-import type { Fact } from "../../../core/contract/system";
+import type { Fact } from "../../../core/contract/fact";
 import { hasCode, isFailure } from "../../../core/failure";
 import { advise, type Text, text, verbatim } from "../../../core/text";
 import { type Command, fullName } from "../allowed";

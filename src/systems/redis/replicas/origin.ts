@@ -1,5 +1,6 @@
+import type { Fact } from "../../../core/contract/fact";
 import type { ReadSource } from "../../../core/contract/read-source";
-import type { Fact, Node, Page } from "../../../core/contract/system";
+import type { Node, Page } from "../../../core/contract/system";
 import { text } from "../../../core/text";
 
 /** The labels of what was read from the primary although the profile asks for replicas. */

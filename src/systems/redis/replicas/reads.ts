@@ -1,5 +1,5 @@
+import type { Fact } from "../../../core/contract/fact";
 import type { ReadSource } from "../../../core/contract/read-source";
-import type { Fact } from "../../../core/contract/system";
 import type { Deployment, KeyAccess, ReadNode, ServerNode } from "../client/deployment";
 
 /**

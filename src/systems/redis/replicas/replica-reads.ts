@@ -1,6 +1,7 @@
 import { setMaxListeners } from "node:events";
 import { getOrCreate } from "../../../core/collections/group-by";
-import type { Fact, SessionContext, Values } from "../../../core/contract/system";
+import type { Fact } from "../../../core/contract/fact";
+import type { SessionContext, Values } from "../../../core/contract/system";
 import { hasCode } from "../../../core/failure";
 import { type Text, text, verbatim } from "../../../core/text";
 import { Balancer } from "../../kit/balancer";

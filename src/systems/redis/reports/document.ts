@@ -1,4 +1,4 @@
-import type { Fact } from "../../../core/contract/system";
+import type { Fact } from "../../../core/contract/fact";
 import { Failure, isFailure, orFailure } from "../../../core/failure";
 import { count, joinSentences, type Text, text, verbatim } from "../../../core/text";
 import type { Decoded } from "../../../core/values/decoded";

@@ -1,16 +1,9 @@
 import { type Address, child, root } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import { getOrCreate } from "../../../core/collections/group-by";
+import type { Fact } from "../../../core/contract/fact";
 import type { ReadSource } from "../../../core/contract/read-source";
-import type {
-  Connection,
-  Fact,
-  Node,
-  Page,
-  PageRequest,
-  SessionContext,
-  Suggestion,
-} from "../../../core/contract/system";
+import type { Connection, Node, Page, PageRequest, SessionContext, Suggestion } from "../../../core/contract/system";
 import { gap } from "../../../core/coverage";
 import { isFailure, orNothing } from "../../../core/failure";
 import { count, duration, size, type Text, text, time, verbatim } from "../../../core/text";

@@ -1,5 +1,5 @@
 import { clip, shown } from "../../../core/bytes";
-import type { Fact } from "../../../core/contract/system";
+import type { Fact } from "../../../core/contract/fact";
 import { isFailure } from "../../../core/failure";
 import { type Text, text, verbatim } from "../../../core/text";
 import type { Deployment } from "../client/deployment";

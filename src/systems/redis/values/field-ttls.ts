@@ -1,5 +1,5 @@
 // Since Redis 7.4 and Valkey 9, a field of a hash can have its own time to live.
-import type { Fact } from "../../../core/contract/system";
+import type { Fact } from "../../../core/contract/fact";
 import { hasCode, isFailure } from "../../../core/failure";
 import { count, text } from "../../../core/text";
 import { ifRefused } from "../client/refusals";

@@ -1,5 +1,5 @@
 import { shown } from "../../../core/bytes";
-import type { Fact } from "../../../core/contract/system";
+import type { Fact } from "../../../core/contract/fact";
 import { hasCode, isFailure, orUnknown } from "../../../core/failure";
 import { count, type Text, text, verbatim } from "../../../core/text";
 import type { Client } from "../client/client";

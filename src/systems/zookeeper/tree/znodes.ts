@@ -1,7 +1,8 @@
 import type { Address } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { DocumentStatus } from "../../../core/contract/document";
-import type { Fact, Node } from "../../../core/contract/system";
+import type { Fact } from "../../../core/contract/fact";
+import type { Node } from "../../../core/contract/system";
 import { type Failure, isFailure } from "../../../core/failure";
 import { age, count, plural, size, type Text, text, time, verbatim } from "../../../core/text";
 import { type AclEntry, hex, type Stat } from "../client/requests";

@@ -1,6 +1,7 @@
 import { connectionKey } from "../../../connections/session-pool";
 import type { Address } from "../../../core/address";
-import type { Fact, FeatureRows, Node, Tone } from "../../../core/contract/system";
+import type { Fact } from "../../../core/contract/fact";
+import type { FeatureRows, Node, Tone } from "../../../core/contract/system";
 import { type Text, text } from "../../../core/text";
 import type { Feature } from "../../../features/features";
 import type { SubscribeOptions, Subscription } from "../../../features/subscription";

@@ -1,4 +1,5 @@
-import type { Connection, Fact } from "../../../../core/contract/system";
+import type { Fact } from "../../../../core/contract/fact";
+import type { Connection } from "../../../../core/contract/system";
 import { count, joinWithComma, type LocaleContext, plural, type Text, text } from "../../../../core/text";
 import type { ConnectionHealth, ProfileHealth } from "../../../../features/health/profile-subscription";
 import { HEALTH_STATES, type Health, type HealthState, type NodeHealth } from "../../../../features/health/snapshot";

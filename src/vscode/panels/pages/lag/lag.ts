@@ -1,9 +1,10 @@
 import type { Address } from "../../../../core/address";
 import { getOrCreate, indexBy } from "../../../../core/collections/group-by";
 import { Listeners } from "../../../../core/collections/listeners";
+import type { Fact } from "../../../../core/contract/fact";
 import { JOB_STATES } from "../../../../core/contract/job-queues";
 import type { GroupSample } from "../../../../core/contract/lag";
-import type { Connection, Fact } from "../../../../core/contract/system";
+import type { Connection } from "../../../../core/contract/system";
 import { coverageOf, missingGap } from "../../../../core/coverage";
 import { parseQueueId } from "../../../../core/frameworks/job-queues/queue-ids";
 import { plural, text, verbatim } from "../../../../core/text";

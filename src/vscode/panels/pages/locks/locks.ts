@@ -1,6 +1,6 @@
 import type { Address } from "../../../../core/address";
 import { shown } from "../../../../core/bytes";
-import type { Fact } from "../../../../core/contract/system";
+import type { Fact } from "../../../../core/contract/fact";
 import { plural, text } from "../../../../core/text";
 import { locks as feature } from "../../../../features/features";
 import { formatLockId } from "../../../../features/locks/identity";
@@ -21,8 +21,7 @@ import type { TabbedKind } from "../../frame/tabs/select-tab";
 import { changeCommands } from "./lock-commands";
 import { needsAttention, selectFindings } from "./lock-findings";
 import { lockHeading } from "./lock-heading";
-import type { Seen } from "./lock-notices";
-import { buildLockNotice, isSeen, lockOfId, noticeText } from "./lock-notices";
+import { buildLockNotice, isSeen, lockOfId, noticeText, type Seen } from "./lock-notices";
 import {
   type LockPage,
   NOW_TAB,
