@@ -125,6 +125,8 @@ async function* pieces(file: ByteSource, compression: Compression, now: Now): As
       return yield* framedPieces(read, snappyFraming);
     case "bzip2":
       return yield* framedPieces(read, bzip2Framing);
+    default:
+      compression satisfies never;
   }
 }
 
