@@ -11,6 +11,7 @@ import { createVSIX, listFiles, PackageManager } from "@vscode/vsce";
 const RELATIVE_PICTURE = /^!\[[^\]]*\]\((?!https:)[^)]+\)\n\n/gm;
 const RELATIVE_LINK = /\[([^\]]+)\]\((?!https?:|#)([^)]+)\)/g;
 const REPOSITORY_ONLY = /^<!-- repository only -->$.*?^<!-- end -->\n+/gms;
+const CONTENTS = /^## Manual\n\n(?:\|.*\n)+\n/m;
 /** Where the manual finds these files in the vsix. vsce renames them, and rewrites the two pages for the store. */
 const PACKED_PATHS = { "README.md": "dist/manual.md", "CHANGELOG.md": "dist/changelog.md", LICENSE: "LICENSE.txt" };
 const MANUAL_HINT = "> For the manual, with pictures, run **Cluster Observer: Open Manual** from the Command Palette.";
@@ -21,7 +22,7 @@ try {
   const files = await listFiles({ packageManager: PackageManager.None });
   for (const file of [".vscodeignore", ...files]) cpSync(file, join(copy, file));
   for (const page of files.filter((file) => file.endsWith(".md")))
-    writeFileSync(join(copy, toPackedPath(page)), relink(page, files));
+    writeFileSync(join(copy, toPackedPath(page)), putContentsFirst(relink(page, files)));
   for (const page of ["README.md", "CHANGELOG.md"]) writeFileSync(join(copy, page), toStorePage(readPage(page)));
   const packagePath = resolve("cluster-observer.vsix");
   await createVSIX({ cwd: copy, packagePath, dependencies: false, allowMissingRepository: true });
@@ -54,6 +55,15 @@ function relink(page, files) {
     const packed = posix.relative(posix.dirname(toPackedPath(page)), toPackedPath(file));
     return files.includes(file) ? `[${text}](${[packed, ...anchor].join("#")})` : text;
   });
+}
+
+/**
+ * Moves the README's table of contents below its title, since that is what a reader opens the manual for.
+ * @param {string} page
+ */
+function putContentsFirst(page) {
+  const [contents] = CONTENTS.exec(page) ?? [];
+  return contents ? page.replace(contents, "").replace("\n\n", () => `\n\n${contents}## About\n\n`) : page;
 }
 
 /** @param {string} page */

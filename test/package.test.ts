@@ -126,6 +126,12 @@ describe("the vsix", () => {
     }
   });
 
+  it("has a manual that begins with its contents", async () => {
+    const [, first = "", ...others] = (await packed("dist/manual.md")).split(/^## /m);
+    assert.match(first, /^Manual\n.*\[Start\]/s);
+    assert.doesNotMatch(others.join(), /\[Start\]/);
+  });
+
   it("has a page that begins with the steps in the editor, names the daily work, and needs no clone", async () => {
     const page = await packed("README.md");
     assert.match(page.split(/^## .*\n\n/m)[1] ?? "", /^1\. .*\n2\. .*\n3\. /);

@@ -192,7 +192,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
       .row("session-replay")
       .getByText(/^Stalled for/)
       .waitFor({ timeout: STALL_TIMEOUT_MS });
-    await panel.open("session-replay");
+    await panel.open("review-import");
     await resize(workbench, 728, 1_300);
     await shoot(workbench, "lag", "editor");
   },
