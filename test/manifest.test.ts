@@ -200,7 +200,9 @@ describe("the layers", () => {
       for (const path of importsOf(file)) assert.match(path, allowed, `${file} imports ${path}`);
     }
     assert.ok(panel.some((file) => file.endsWith(".tsx")));
-    for (const file of files.filter((one) => /^src\/core\/(expression\/|input\/(punctuation|time-examples)|time-units)/.test(one)))
+    for (const file of files.filter((one) =>
+      /^src\/core\/(expression\/|input\/(punctuation|time-examples)|time-units)/.test(one),
+    ))
       for (const path of importsOf(file)) assert.match(path, /^\.\/|\/punctuation$/, `${file} imports ${path}`);
   });
 
