@@ -2,12 +2,21 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import type { ITopicConfig, Kafka } from "kafkajs";
+import type { Admin, ITopicConfig, Kafka } from "kafkajs";
 import { kafkaClient } from "../../../dev/servers/kafka-client";
 import { newTopics } from "../../../dev/servers/new-topics";
 import type { KafkaServer } from "../../../dev/servers/shared";
 import { kafkaToolOf } from "../../../dev/servers/toolbox/toolbox";
 import { eventually } from "../../support/eventually";
+
+/**
+ * Deletes a topic, and waits until the broker knows it. The controller responds earlier, and records or commits that
+ * the broker accepts in between are deleted with the topic.
+ */
+export async function deleteTopic(admin: Admin, topic: string): Promise<void> {
+  await admin.deleteTopics({ topics: [topic] });
+  await eventually(async () => assert.ok(!(await admin.listTopics()).includes(topic)));
+}
 
 /** Writes into a real cluster for a test, and asks Kafka's own tools. */
 export class Tools {
@@ -27,8 +36,7 @@ export class Tools {
     try {
       await admin.connect();
       const wanted = topics.map(({ topic }) => topic);
-      const left = (await admin.listTopics()).filter((topic) => wanted.includes(topic));
-      if (left.length) await admin.deleteTopics({ topics: left });
+      for (const topic of await admin.listTopics()) if (wanted.includes(topic)) await deleteTopic(admin, topic);
       await newTopics(admin, ...topics);
       this.created.push(...wanted);
     } finally {

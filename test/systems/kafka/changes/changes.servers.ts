@@ -7,7 +7,7 @@ import { openObserver } from "../../../../src/standalone";
 import { withCount } from "../../../support/count";
 import { eventually } from "../../../support/eventually";
 import { avroRecord, fixedRegistry } from "../registry/fixed-registry";
-import { Tools } from "../tools";
+import { deleteTopic, Tools } from "../tools";
 
 const { kafka } = servers();
 const tools = new Tools(kafka);
@@ -31,11 +31,6 @@ describe("changes in Kafka", () => {
     await admin.disconnect();
     await tools.cleanUp();
   });
-
-  async function deleteTopic(topic: string): Promise<void> {
-    await admin.deleteTopics({ topics: [topic] });
-    await eventually(async () => assert.ok(!(await admin.listTopics()).includes(topic)));
-  }
 
   it("lists each new record once, with the value that decode gives", async () => {
     const topic = await createTopic("records", 2);
@@ -82,7 +77,7 @@ describe("changes in Kafka", () => {
     });
     await tools.produce(topic, [{ value: "c" }], 1);
     assert.deepEqual(summarize(await api.changes(id)), ["added 1@0"]);
-    await deleteTopic(topic);
+    await deleteTopic(admin, topic);
     assert.deepEqual(summarize(await api.changes(id)), ["deleted topic"]);
     await createTopic("life");
     await tools.produce(topic, [{ value: "d" }]);

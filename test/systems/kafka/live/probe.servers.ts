@@ -8,7 +8,7 @@ import { SentLog } from "../../../../src/core/contract/sent";
 import type { Session } from "../../../../src/core/contract/system";
 import { eventually } from "../../../support/eventually";
 import { opened } from "../opened";
-import { Tools } from "../tools";
+import { deleteTopic, Tools } from "../tools";
 import { FollowedTree } from "./followed-tree";
 
 const tools = new Tools(servers().kafka);
@@ -127,8 +127,7 @@ describe("a tree that follows Kafka", () => {
     const [tree, other] = [new FollowedTree(session, [records]), new FollowedTree(session, [records])];
     await write(topic, "a");
     await tree.update();
-    await admin.deleteTopics({ topics: [topic] });
-    await eventually(async () => assert.ok(!(await admin.listTopics()).includes(topic)));
+    await deleteTopic(admin, topic);
     await assert.rejects(other.update(), { code: "notFound" });
     await createTopic("recreated");
     await write(topic, "b");
