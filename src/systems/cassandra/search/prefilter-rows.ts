@@ -16,7 +16,7 @@ export function prefilterRows(
   { literal, projection, matchesName }: SearchFilter,
   pass: Pass,
 ): CannotMatch {
-  const listNames = () => toByteList(rows.map((cells) => formatRowName(columns, cells)));
+  const listNames = () => ByteList.ofTexts(rows.map((cells) => formatRowName(columns, cells)));
   if (pass === "names") return matchesName && literal ? namesWithout(listNames(), literal) : () => !matchesName;
   if (projection) {
     const excludes = compileExclusion(columns, projection);
@@ -24,21 +24,8 @@ export function prefilterRows(
   }
   if (!literal || literal.missesTypedValues) return () => false;
   const names = listNames();
-  const texts = toByteList(rows.map((cells) => readPlainRow(columns, cells)?.text ?? ""));
+  const texts = ByteList.ofTexts(rows.map((cells) => readPlainRow(columns, cells)?.text ?? ""));
   const nameLacks = namesWithout(names, literal);
   const textLacks = valuesWithout(names, texts, literal, undefined);
   return (at) => texts.size(at) > 0 && nameLacks(at) && textLacks(at);
-}
-
-function toByteList(texts: readonly string[]): ByteList {
-  const joined = texts.join("");
-  const list = new ByteList(Buffer.from(joined));
-  const isAscii = list.bytes.length === joined.length;
-  let start = 0;
-  for (const text of texts) {
-    const end = start + (isAscii ? text.length : Buffer.byteLength(text));
-    list.push(start, end);
-    start = end;
-  }
-  return list;
 }

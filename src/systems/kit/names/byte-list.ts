@@ -17,6 +17,20 @@ export class ByteList {
     return list;
   }
 
+  /** Encodes the texts as UTF-8, all in one call. */
+  static ofTexts(texts: readonly string[]): ByteList {
+    const joined = texts.join("");
+    const list = new ByteList(Buffer.from(joined));
+    const isAscii = list.bytes.length === joined.length;
+    let start = 0;
+    for (const text of texts) {
+      const end = start + (isAscii ? text.length : Buffer.byteLength(text));
+      list.push(start, end);
+      start = end;
+    }
+    return list;
+  }
+
   /** Copies the items of several lists into one. */
   static concat(lists: readonly ByteList[]): ByteList {
     const all = new ByteList(Buffer.concat(lists.map(({ bytes }) => bytes)));
