@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
+import { mock } from "node:test";
 import type { Redis } from "ioredis";
 import { valkeyProgram } from "../../../../dev/servers/valkey";
 import type { Address } from "../../../../src/core/address";
@@ -386,6 +387,29 @@ describe("the undo of Redis edits", () => {
       const long = await edit("setTtl", keyAt(0, "a"), { ttl: "1h" });
       await client.del("a");
       assert.match(await refusal(long), /has since been deleted/);
+    });
+
+    it("keeps the copy of a key that expires while the undo waits for its confirmation", async () => {
+      await client.set("a", "1");
+      const outcome = await edit("setTtl", keyAt(0, "a"), { ttl: "1h" });
+      const undo = await planUndoOf(outcome);
+      const { now } = Date;
+      const anHourLater = mock.method(Date, "now", () => now() + HOUR);
+      try {
+        await client.del("a");
+        assert.match(told(await undo.apply(() => {}, NEVER)), /^Expired in the meantime: a\. Undo the edit again/);
+        await applyUndoOf(outcome);
+      } finally {
+        anHourLater.mock.restore();
+      }
+      assert.deepEqual([await client.get("a"), await client.pttl("a")], ["1", -1]);
+    });
+
+    it("names a key that a program deletes while the undo waits for its confirmation", async () => {
+      await client.mset("a", "1", "b", "1");
+      const undo = await planUndoOf(await edit("setTtl", keys("a", "b"), { ttl: "1h" }));
+      await client.del("b");
+      assert.match(told(await undo.apply(() => {}, NEVER)), /^Gave 1 of 2 keys .*\n.*has since been deleted.*: b\.$/);
     });
 
     it("gives no expiry to a value that a program has written after the time to live was removed", async () => {

@@ -15,6 +15,7 @@ import type { KeyTarget } from "../../keys/target";
 import { TTL_TOLERANCE_MS } from "../../transfer/key-states";
 import { formatTimeLeft } from "../../transfer/key-writer";
 import { readTtls } from "../context";
+import type { KeyResult } from "../matches/checked-writer";
 import { type KeyChange, runKeyChange } from "../matches/key-change";
 import { describeChangedSince, LeftAlone } from "./left-alone";
 import { correctNote, fromBase64, type NoteOf, toBase64, toExpiry, writeNote } from "./notes";
@@ -81,18 +82,20 @@ export async function draftExpiries(
   const saved = items && (await SavedKeys.open(context, items));
   const verdicts = await judgeKeys(context, note, keys, saved);
   const listed = new Map((items ? await listSavedKeys(context, items, toTarget) : []).map((key) => [key.index, key]));
+  // Before our time to live has ended, only another client can have removed a key.
+  const findRevivable = (key: NotedKey): ListedKey | undefined =>
+    note.ends && note.ends[0] <= Date.now() + TTL_TOLERANCE_MS ? listed.get(saved?.find(key)?.index ?? -1) : undefined;
   const left = new LeftAlone();
   const alive: NotedKey[] = [];
   const ended = new Map<ListedKey, NotedKey>();
   for (const [at, key] of keys.entries()) {
     const verdict = verdicts[at];
-    const old = listed.get(saved?.find(key)?.index ?? -1);
+    const old = findRevivable(key);
     if (verdict === "asBefore") continue;
     if (verdict === "changed") left.add("changed", key.key);
     else if (hasExpired(key)) left.add("expired", key.key);
     else if (verdict === "asEdited") alive.push(key);
-    // Before our time to live has ended, only another client can have removed the key.
-    else if (old && note.ends && note.ends[0] <= Date.now() + TTL_TOLERANCE_MS) ended.set(old, key);
+    else if (old) ended.set(old, key);
     else left.add("gone", key.key);
   }
   const undone = [...alive, ...ended.values()];
@@ -122,6 +125,9 @@ export async function draftExpiries(
     ),
     async run(applying, progress, copy) {
       const rewound = await rewind(applying, note, alive, items, progress);
+      // The plan has not warned that these keys would return, so that takes another one.
+      for (const key of rewound.gone)
+        left.add(hasExpired(key) ? "expired" : findRevivable(key) ? "revivable" : "gone", key.key);
       const isStopped = applying.signal.aborted || rewound.outcome.failed.length > 0;
       const back =
         items && ended.size && !isStopped ? await putBack(applying, items, [...ended.keys()], progress) : undefined;
@@ -183,7 +189,7 @@ async function rewind(
   items: ImportInput | undefined,
   progress: (step: EditStep) => void,
 ) {
-  if (keys.length === 0) return { keys, outcome: NO_OUTCOME };
+  if (keys.length === 0) return { keys, gone: [], outcome: NO_OUTCOME };
   const saved = items && !note.ends ? await SavedKeys.open(context, items) : undefined;
   const change: KeyChange<NotedKey> = {
     commands: [
@@ -198,5 +204,6 @@ async function rewind(
     describeDiffering: (_amount, names) => describeChangedSince(names),
   };
   const { outcome, results } = await runKeyChange(context, keys, change, progress);
-  return { keys: keys.filter((key) => results.get(key) === "changed"), outcome };
+  const list = (result: KeyResult) => keys.filter((key) => results.get(key) === result);
+  return { keys: list("changed"), gone: [...list("gone"), ...list("unaffected")], outcome };
 }

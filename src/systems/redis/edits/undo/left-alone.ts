@@ -15,6 +15,8 @@ const REASONS = {
   twin: (names: string) => text("Not put back, because the list has an equal element: {0}.", names),
   expired: (names: string) => text("Left alone, because the original time to live has ended: {0}.", names),
   gone: (names: string) => text("Left alone, because the key has since been deleted or has expired: {0}.", names),
+  revivable: (names: string) =>
+    text("Expired in the meantime: {0}. Undo the edit again to bring back what was saved.", names),
 };
 
 export type Reason = keyof typeof REASONS;
