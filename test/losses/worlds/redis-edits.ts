@@ -157,7 +157,11 @@ function listSecondWrites(random: Random, key: Buffer, item: Item, parts: readon
   const own = writes[item.type ?? ""];
   if (!own) return [create];
   if (job && random.chance(0.6)) return [[random.pick(["LPUSH", "RPUSH"]), key, job]];
-  if (random.chance(parts.includes("expiry") ? 0.3 : 0.7)) return [random.pick(own)];
+  if (random.chance(parts.includes("expiry") ? 0.3 : 0.7)) {
+    const write = random.pick(own);
+    // WATCH misses a new group, as docs/reference/limits.md says. It sees two renames, which change nothing.
+    return write[0] === "XGROUP" ? [write, ["RENAME", key, value], ["RENAME", value, key]] : [write];
+  }
   return random.pick<readonly Command[]>([
     [["DEL", key]],
     [["DEL", key], create],
