@@ -4,7 +4,7 @@ import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { delimiter, dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
 import { build } from "esbuild";
 import { REPOSITORY } from "../../../dev/servers/folders";
@@ -67,7 +67,9 @@ export class SmallRepository {
   /** Starts `npm run` with these arguments, as a terminal does. */
   start(...args: readonly string[]): Run {
     const inherited = Object.entries(process.env).filter(([name]) => !/^(CLUSTER_OBSERVER_TEST_|npm_)/.test(name));
-    const env = { ...Object.fromEntries(inherited), TMPDIR: this.temporary };
+    // If the user's own Node is too old, the run would download another one.
+    const PATH = [dirname(process.execPath), process.env.PATH].join(delimiter);
+    const env = { ...Object.fromEntries(inherited), PATH, TMPDIR: this.temporary };
     const npm = spawn("npm", ["run", "--silent", ...args], { cwd: this.top, env, detached: true });
     const ended = Promise.all([text(npm.stdout), text(npm.stderr), once(npm, "exit")]);
     return { npm, ended: ended.then(([stdout, stderr, [code]]) => ({ output: stderr + stdout, code })) };
