@@ -106,6 +106,8 @@ describe("profiles in the workbench", () => {
       async () => (await view.find(["dead", "HDFS"])).description,
       (said) => said === `connection refused · ${dead}`,
     );
+    // This row comes later, and moves those below it.
+    await view.find(["Overview: dead"]);
     assert.match(await view.hover("dead", "HDFS"), new RegExp(`${dead}\\srefused`));
     await workbench.picture("failed");
   });
