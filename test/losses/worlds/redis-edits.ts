@@ -3,6 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Redis } from "ioredis";
 import { chunks } from "../../../src/core/collections/chunks";
 import type { Answers } from "../../../src/core/contract/edit";
+import { TEMPORARY_MARK } from "../../../src/systems/redis/permits/imports";
 import type { Random } from "../../support/random";
 import { takeSnapshot } from "../../systems/redis/transfer/snapshot";
 import type { ChosenEdit, Editable } from "../edits/editable";
@@ -43,7 +44,7 @@ export async function startRedisEdits(program: string): Promise<Editable> {
     edits: [
       (random, present) => deleteKeys(random.sample(listKeys(present), 1 + random.below(6))),
       (random, present) => deleteWithMortal(main, random, present),
-      deleteByPattern,
+      (random, present) => deleteByPattern(main, random, present),
       deleteMatches,
       ...TYPES.slice(1).map((type) => withKey([type], deleteEntries)),
       withKey(["hash", "set", "zset"], changeCell),
@@ -62,7 +63,7 @@ export async function startRedisEdits(program: string): Promise<Editable> {
     async read() {
       const keys = Object.entries(await takeSnapshot(main));
       // A failed write may leave a temporary key, which expires.
-      const lasting = keys.filter(([name]) => !name.includes(":cluster-observer-import:"));
+      const lasting = keys.filter(([name]) => !name.includes(TEMPORARY_MARK));
       return new Map(
         await Promise.all(
           lasting.map(async ([name, key]) => [name, await toItem(main, name, key as StoredKey)] as const),
@@ -202,11 +203,16 @@ function deleteWithMortal(client: Redis, random: Random, present: State): Chosen
   };
 }
 
-function deleteByPattern(random: Random, present: State): ChosenEdit | undefined {
+function deleteByPattern(client: Redis, random: Random, present: State): ChosenEdit | undefined {
   const prefix = random.pick(["user:", "user:", "cache:s", "shop:h"]);
   const targets = [...present.keys()].filter((name) => name.startsWith(prefix)).sort();
   const request = { kind: "edit", id: "deletePattern", paths: [["0"]], answers: { pattern: `${prefix}*` } } as const;
-  return targets.length ? { title: `delete ${prefix}*`, request, targets, unit: "items" } : undefined;
+  // The pattern would also match temporary keys, which `read` leaves out.
+  const prepare = async () => {
+    for (const key of await client.keysBuffer(`*${TEMPORARY_MARK}*`)) await client.del(key);
+    return async () => {};
+  };
+  return targets.length ? { title: `delete ${prefix}*`, request, targets, unit: "items", prepare } : undefined;
 }
 
 /** Some of the rows no longer match. */
