@@ -51,6 +51,8 @@ public final class LagFill {
     var settings = new Properties();
     settings.put("bootstrap.servers", bootstrap);
     settings.put("linger.ms", "200");
+    // If a new partition refuses the first batch and accepts the second, the first is never accepted (KAFKA-14312).
+    settings.put("max.in.flight.requests.per.connection", "1");
     settings.put("delivery.timeout.ms", "600000");
     settings.put("metadata.max.age.ms", "3600000");
     try (var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
