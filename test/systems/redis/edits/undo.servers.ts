@@ -483,6 +483,22 @@ describe("the undo of Redis edits", () => {
       assert.deepEqual(await client.lrange("k", 298, 303), series("e", 1_504).slice(1_498));
     });
 
+    for (const [command, ...args] of [
+      ["LSET", "0", "theirs"],
+      ["LPUSH", "theirs"],
+    ] as const)
+      it(`keeps the order of a list that gets ${command} between the copy and the deletion`, async () => {
+        await client.rpush("l", ...series("e", 6));
+        const plan = await editor.plan("deleteEntry", await entries("l", ...series("", 6)));
+        let before: string[] = [];
+        beforeFirst("WATCH", async () => {
+          await client.call(command, "l", ...args);
+          before = await client.lrange("l", 0, -1);
+        });
+        await applyUndoOf(await apply(plan));
+        assert.deepEqual(await client.lrange("l", 0, -1), before);
+      });
+
     it("does not take the twin of a changed element that a worker has popped", async () => {
       await client.rpush("k", "charge:17", "ping", ...series("job", 6), "noop", "ping");
       const outcome = await edit("changeEntry", await entries("k", "0"), { value: "noop" });

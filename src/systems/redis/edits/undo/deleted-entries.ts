@@ -22,6 +22,11 @@ export interface FoundEntry {
   readonly content: FieldValue;
 }
 
+interface SavedEntry {
+  readonly name: Buffer;
+  readonly before: Buffer;
+}
+
 /** Gives those of the found entries that are as they were saved. Call it after WATCH. */
 export type SelectSaved = (found: readonly FoundEntry[]) => Promise<readonly FoundEntry[]>;
 
@@ -57,39 +62,43 @@ export async function deleteSavedEntries(
   // An element is known by its content, since its index may change.
   const identify = (name: Buffer, content: Buffer) =>
     `${type === "list" ? "" : toBase64(name)} ${content.length > MAX_FIELD_BYTES ? digest(content) : computeVersion(content, type)}`;
-  const saved: { readonly name: Buffer; readonly before: Buffer }[] = [];
+  const saved: SavedEntry[] = [];
   for (const entry of entries) {
     const before = await readWhole(entry);
     if (before) saved.push({ name: entry.name, before });
   }
   const known = new Set(saved.map(({ name, before }) => identify(name, before)));
-  const described =
+  const describe = (all: readonly SavedEntry[]): Promise<DeletionNote> =>
     type === "list"
-      ? await describeElements(
+      ? describeElements(
           context,
           collection,
-          saved.map(({ name, before }) => ({ index: Number(`${name}`), content: before })),
+          all.map(({ name, before }) => ({ index: Number(`${name}`), content: before })),
         )
-      : await describeEntries(context, collection, type, saved);
+      : describeEntries(context, collection, type, all);
+  const described = await describe(saved);
   const note = { ...described, isEmptied: (await readStored(reader))?.length === saved.length || undefined };
   await writeNote(copy, note, id);
   let latest: DeletionNote = note;
   const deleted = await remove(async (found) => {
-    const selected: FoundEntry[] = [];
+    const selected = new Map<FoundEntry, SavedEntry>();
     for (const entry of found) {
       const whole = await readWhole(entry);
-      if (whole !== undefined && known.has(identify(entry.name, whole))) selected.push(entry);
+      if (whole !== undefined && known.has(identify(entry.name, whole)))
+        selected.set(entry, { name: entry.name, before: whole });
     }
-    if (type === "stream") return selected;
+    if (type === "stream") return [...selected.keys()];
+    // An element that stays is a new neighbor. Known ones are not read again, since a busy list leaves little time.
+    const knowsNeighbors = type === "list" && selected.size === saved.length && !note.isEmptied;
     // Another client may have set an expiry, or removed the other entries, since the note was written.
     const [now, stored] = await Promise.all([
-      type === "list"
+      knowsNeighbors
         ? reader.length("PTTL").then((ttl) => ({ ...note, expiresAt: toExpiry(ttl) }))
-        : describeEntries(context, collection, type, saved),
+        : describe(type === "list" ? [...selected.values()] : saved),
       readStored(reader),
     ]);
-    latest = { ...now, isEmptied: stored?.length === selected.length || undefined };
-    return selected;
+    latest = { ...now, isEmptied: stored?.length === selected.size || undefined };
+    return [...selected.keys()];
   }).catch(async (error: unknown) => {
     if (isFailure(error) && !error.unconfirmed) await correctNote(copy, VOID, id);
     throw error;
