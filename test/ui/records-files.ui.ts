@@ -43,7 +43,7 @@ describe("records files in the workbench", () => {
     await tools.createTopics({ topic: TOPIC, numPartitions: 1 });
     registry = await fixedRegistry({});
     writeFileSync(join(WORKSPACE, "orders.kafka.json"), ORDERS);
-    writeFileSync(join(WORKSPACE, "wrong.kafka.json"), WRONG);
+    for (const name of ["wrong", "quick"]) writeFileSync(join(WORKSPACE, `${name}.kafka.json`), WRONG);
     const connections = [{ system: "kafka", brokers: kafka.brokers, registry: { url: registry.url } }];
     const profiles = ["dev", "test"].map((name) => ({ name, access: "edit", connections }));
     workbench = await useSharedWindow({
@@ -111,6 +111,15 @@ describe("records files in the workbench", () => {
     await workbench.picture("records-refused");
     await workbench.dismiss("Line 5 of wrong.kafka.json");
     await workbench.execute("workbench.action.revertAndCloseActiveEditor");
+  });
+
+  it("asks the server also if the file is saved right after the typing", async () => {
+    await open("quick.kafka.json", "guid");
+    await inEditor(".squiggly-error").first().waitFor();
+    await workbench.execute("runCommands", {
+      commands: [{ command: "type", args: { text: " " } }, "workbench.action.files.saveWithoutFormatting"],
+    });
+    await lens("Register a Schema for missing…").waitFor();
   });
 
   it("saves checked records and a draft, and produces them again", async () => {

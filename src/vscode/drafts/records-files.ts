@@ -57,6 +57,8 @@ export class RecordsFiles implements Disposable {
     this.registrations = Disposable.from(
       this.validation,
       this.lensesChanged,
+      // Validation waits for a pause, and by then the document may be saved.
+      workspace.onDidChangeTextDocument(({ document }) => this.noteTyping(document)),
       languages.registerCodeLensProvider(SELECTOR, {
         onDidChangeCodeLenses: this.lensesChanged.event,
         provideCodeLenses: (document) => this.buildLenses(document),
@@ -115,9 +117,14 @@ export class RecordsFiles implements Disposable {
     this.validation.updateAll();
   }
 
-  private findValidator(document: TextDocument): Address | undefined {
+  private noteTyping(document: TextDocument): void {
     // A change on disk leaves a document clean, and one that a reload has restored is at its first version.
     if (document.isDirty && document.version > 1) this.inUse.add(document);
+  }
+
+  private findValidator(document: TextDocument): Address | undefined {
+    // The user may have typed before this class was loaded.
+    this.noteTyping(document);
     return this.inUse.has(document) && this.records.language.outline(document.getText())
       ? this.connection.current
       : undefined;
