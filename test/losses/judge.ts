@@ -190,6 +190,8 @@ export function judgeCounts(
   const changed = listDifferences(before, after);
   const replaced = changed.filter((name) => before.has(name) && after.has(name));
   const missing = changed.filter((name) => !after.has(name));
+  // Two files can have equal contents, but only the same file has the same array in both snapshots.
+  const replacedFiles = [...before].filter(([name, content]) => after.has(name) && after.get(name) !== content);
   const withoutExpiry = (elements: Elements = []) => elements.filter((one) => !one.startsWith(EXPIRY));
   const countRecords = (snapshot: Snapshot) => [...snapshot.values()].reduce((sum, { length }) => sum + length, 0);
   const exactly = (count: number) => [count, count] as const;
@@ -199,7 +201,7 @@ export function judgeCounts(
     // A file that is replaced goes to the trash, too.
     deleted: [
       missing.filter((name) => !cleared.includes(name)).length,
-      missing.length + (world.kind === "files" ? replaced.length : 0),
+      missing.length + (world.kind === "files" ? replacedFiles.length : 0),
     ],
     appended: exactly(countRecords(after) - countRecords(before)),
     // An import may replace an item with an equal one, but a restore writes only what differs.

@@ -36,8 +36,8 @@ export async function startHdfsWorld(): Promise<HdfsWorld> {
   const { hdfs } = servers();
   const files = new Files(hdfs);
   const proxy = await new CutProxy(Number(new URL(hdfs.url).port)).start();
-  /** The digests of contents, by the ID and length of their files. HDFS can only append. */
-  const digests = new Map<string, string>();
+  /** The contents of files, by their ID and length. HDFS can only append. */
+  const contents = new Map<string, Elements>();
 
   /** Sends a request that only the NameNode answers. */
   async function ask(method: string, path: readonly string[], query: string, user = SUPERUSER): Promise<unknown> {
@@ -62,9 +62,9 @@ export async function startHdfsWorld(): Promise<HdfsWorld> {
   async function readBelow(area: Area, directory: string, items: Map<string, Elements>): Promise<void> {
     for (const { pathSuffix, type, fileId, length, childrenNum } of await list(area, directory)) {
       const [name, version] = [`${directory}/${pathSuffix}`, `${fileId} ${length}`];
-      if (type === "FILE" && !digests.has(version))
-        digests.set(version, hash("sha1", await files.content(...locate(area, name))));
-      items.set(name, type === "FILE" ? [`${length} bytes, ${digests.get(version)}`] : DIRECTORY);
+      if (type === "FILE" && !contents.has(version))
+        contents.set(version, [`${length} bytes, ${hash("sha1", await files.content(...locate(area, name)))}`]);
+      items.set(name, contents.get(version) ?? DIRECTORY);
       if (childrenNum > 0) await readBelow(area, name, items);
     }
   }
