@@ -474,6 +474,16 @@ describe("the undo of Redis edits", () => {
       assertNear(cli("HPTTL", "k", "FIELDS", "1", "a"), HOUR);
     });
 
+    it("gives an emptied key the expiry that it had at the last batch", async () => {
+      const members = series("m", 130);
+      await client.multi().sadd("s", members).pexpire("s", HOUR).exec();
+      const plan = await editor.plan("deleteEntry", await entries("s", ...members));
+      beforeFirst("EXEC", async () => beforeFirst("WATCH", () => client.pexpire("s", 9 * HOUR)));
+      await applyUndoOf(await apply(plan));
+      assert.equal(await client.scard("s"), 130);
+      assert.equal(Math.round((await client.pttl("s")) / HOUR), 9);
+    });
+
     it("puts an element between its neighbors after the list has shifted, and not beside an equal one", async () => {
       await client.rpush("k", ...series("e", 3_000));
       const outcome = await edit("deleteEntry", await entries("k", "1500", "1501", "1510"));

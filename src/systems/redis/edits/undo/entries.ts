@@ -84,12 +84,14 @@ interface Judged {
   readonly exists: boolean;
 }
 
-/** @param isEmptied true if the edit has deleted the key, which may then be created again */
+/** The key as the last batch of an edit left it. */
+type LastState = Pick<Note, "expiresAt" | "isEmptied">;
+
 async function judgeEntries(
   reader: KeyReader,
   note: Note,
   entries: readonly NotedEntry[],
-  isEmptied: boolean,
+  last: LastState,
 ): Promise<Judged> {
   const { type } = note;
   const found = textIn(await reader.ask("TYPE"));
@@ -97,9 +99,9 @@ async function judgeEntries(
   // Workers empty sets in their normal work. One field would pose as the whole of a hash that a program has deleted.
   const refusal = exists
     ? found !== type && "changed"
-    : hasExpired(note)
+    : hasExpired(last)
       ? "expired"
-      : type === "hash" && !isEmptied && "gone";
+      : type === "hash" && !last.isEmptied && "gone";
   if (refusal) return { verdicts: entries.map(() => refusal), exists };
   const isSame = (now: Buffer | undefined, side: string | undefined) => {
     if (now === undefined || side === undefined) return now === side;
@@ -143,13 +145,15 @@ export async function draftEntries(
   notes: ReadonlyMap<number, Note>,
 ): Promise<EditDraft<RedisEditContext>> {
   const { db, database, key } = target;
-  const isEmptied = [...notes.values()].some((note) => note.isEmptied);
+  // A program may have renewed the time to live between two batches.
+  const batches = [...notes.values()];
+  const last: LastState = batches.findLast(({ isEmptied }) => isEmptied) ?? batches.at(-1) ?? {};
   const left = new LeftAlone();
   const steps: { readonly id: number; readonly note: Note; readonly entries: readonly NotedEntry[] }[] = [];
   const warnings = new ReturnWarnings();
   for (const [id, note] of notes)
     for (const batch of chunks(note.entries, BATCH_SIZE)) {
-      const { verdicts } = await judgeEntries(createReader(context, target), note, batch, isEmptied);
+      const { verdicts } = await judgeEntries(createReader(context, target), note, batch, last);
       const entries = selectReverted(batch, verdicts, left);
       if (entries.length) steps.push({ id, note, entries });
       // A changed value is no lock or job that comes back.
@@ -179,15 +183,15 @@ export async function draftEntries(
       const revert = async ({ note, entries }: (typeof steps)[number]) => {
         let verdicts: readonly Verdict[] = [];
         const prepare = async () => {
-          const judged = await judgeEntries(reader, note, entries, isEmptied);
+          const judged = await judgeEntries(reader, note, entries, last);
           ({ verdicts } = judged);
           const commands = await buildReversal(
             reader,
             note,
             entries.filter((_, at) => verdicts[at] === "revert"),
           );
-          if (judged.exists || commands.length === 0 || note.expiresAt === undefined) return commands;
-          return [...commands, ["PEXPIRE", key, formatTimeLeft(note.expiresAt)] as const];
+          if (judged.exists || commands.length === 0 || last.expiresAt === undefined) return commands;
+          return [...commands, ["PEXPIRE", key, formatTimeLeft(last.expiresAt)] as const];
         };
         await inTransaction(applying, db, key, prepare, MAX_ATTEMPTS).catch(explainBusy);
         for (const entry of selectReverted(entries, verdicts, left)) undone.add(entry);
