@@ -9,7 +9,7 @@ import { eventually, TIMEOUT_MS } from "../support/eventually";
 /** What driver-main.cjs does on request. */
 type Request =
   | [name: "activate" | "deactivate" | "clearState" | "closeEditors"]
-  | [name: "execute", command: string, ...args: string[]]
+  | [name: "execute", command: string, ...args: unknown[]]
   | [name: "configure", target: "Global" | "Workspace", key: string, value?: unknown];
 
 const EXTENSION_PARTS = ["dist", "media", "l10n", "package.nls.json"];

@@ -96,7 +96,7 @@ export class SharedWorkbench extends WorkbenchPage {
   }
 
   /** Runs a command by its ID, as a keybinding does. */
-  async execute(command: string, ...args: string[]): Promise<void> {
+  async execute(command: string, ...args: unknown[]): Promise<void> {
     await this.driver.send("execute", command, ...args);
   }
 
