@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mock } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Redis } from "ioredis";
 import { valkeyProgram } from "../../../../dev/servers/valkey";
 import type { Address } from "../../../../src/core/address";
@@ -157,6 +158,18 @@ describe("the undo of Redis edits", () => {
         await applyUndoOf(outcome);
         assert.deepEqual(await client.mget("a", "b", "c"), ["1", null, "1"]);
       });
+
+    it("spares a hash in which a field's time to live was renewed since the copy, and only that one", async () => {
+      for (const key of ["a", "b"]) await client.call("HSETEX", key, "PX", HOUR, "FIELDS", 1, "f", "v");
+      const plan = await editor.plan("delete", keys("a", "b"));
+      beforeFirst("WATCH", async () => {
+        await client.call("HPEXPIRE", "b", 9 * HOUR, "FIELDS", 1, "f");
+        // The time that passes is no change.
+        await sleep(1_500);
+      });
+      assert.match(told(await apply(plan)), /^1 of 2 keys was deleted\.\nNot changed: b\./);
+      assert.deepEqual(await client.keys("*"), ["b"]);
+    });
 
     for (const rights of ["-getrange", "-watch"])
       it(`deletes nothing for a user with ${rights}, until the user goes on without Undo`, async () => {

@@ -134,11 +134,11 @@ export class SavedKeys {
     return ttlMs === undefined ? undefined : this.reads.startedAt + ttlMs;
   }
 
-  /** For each key, whether it has its saved value and expiry. Undefined if it does not exist, or cannot be read. */
+  /** For each key, whether it has its saved value and expiries. Undefined if it does not exist, or cannot be read. */
   async compare(keys: readonly NamedKey[]): Promise<readonly (boolean | undefined)[]> {
     return (await this.reads.readStates(keys)).map((now, at) => {
       const old = this.find(keys[at] as NamedKey);
-      return now && old?.digest === now.digest && isSameTime(old.ttlMs, now.ttlMs);
+      return now && old?.digest === now.digest && hasSameExpiries(old, now);
     });
   }
 
@@ -148,6 +148,9 @@ export class SavedKeys {
     if (changed) throw changedMeanwhile(changed.key);
   }
 }
+
+const hasSameExpiries = ({ ttlMs, fieldTtls = [] }: SavedState, now: KeyState): boolean =>
+  isSameTime(ttlMs, now.ttlMs) && fieldTtls.every((ttl, at) => isSameTime(ttl, now.fieldTtls?.[at]));
 
 export const isSameTime = (one: number | undefined, other: number | undefined): boolean =>
   one === undefined || other === undefined ? one === other : Math.abs(one - other) <= TTL_TOLERANCE_MS;
