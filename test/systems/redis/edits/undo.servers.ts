@@ -349,6 +349,18 @@ describe("the undo of Redis edits", () => {
       assert.equal(digest(), before);
     });
 
+    it("is refused while a field has another time to live than at the rename", async () => {
+      const expiry = Date.now() + HOUR;
+      await client.call("HSETEX", "h", "PXAT", expiry, "FIELDS", 1, "f", "v");
+      const outcome = await edit("rename", keyAt(0, "h"), { name: "to" });
+      await client.call("HPEXPIREAT", "to", expiry + HOUR, "FIELDS", 1, "f");
+      assert.match(await refusal(outcome), /a change since the edit: to\./);
+      await client.call("HPEXPIREAT", "to", expiry, "FIELDS", 1, "f");
+      // The time that passes is no change.
+      await sleep(1_500);
+      assert.equal(told(await applyUndoOf(outcome)), "Brought back h, to.");
+    });
+
     for (const written of ["from", "to"])
       it(`changes neither if ${written} was written since`, async () => {
         const outcome = await edit("rename", keyAt(0, "from"), { name: "to" });

@@ -138,7 +138,7 @@ export class SavedKeys {
   async compare(keys: readonly NamedKey[]): Promise<readonly (boolean | undefined)[]> {
     return (await this.reads.readStates(keys)).map((now, at) => {
       const old = this.find(keys[at] as NamedKey);
-      return now && old?.digest === now.digest && hasSameExpiries(old, now);
+      return now && old !== undefined && hasSameValue(old, now) && isSameTime(old.ttlMs, now.ttlMs);
     });
   }
 
@@ -149,8 +149,9 @@ export class SavedKeys {
   }
 }
 
-const hasSameExpiries = ({ ttlMs, fieldTtls = [] }: SavedState, now: KeyState): boolean =>
-  isSameTime(ttlMs, now.ttlMs) && fieldTtls.every((ttl, at) => isSameTime(ttl, now.fieldTtls?.[at]));
+/** A value includes the times to live of its fields. Those of both states must count from the same moment. */
+export const hasSameValue = ({ digest, fieldTtls = [] }: SavedState, now: KeyState): boolean =>
+  digest === now.digest && fieldTtls.every((ttl, at) => isSameTime(ttl, now.fieldTtls?.[at]));
 
 export const isSameTime = (one: number | undefined, other: number | undefined): boolean =>
   one === undefined || other === undefined ? one === other : Math.abs(one - other) <= TTL_TOLERANCE_MS;

@@ -34,8 +34,11 @@ export interface Swap {
   check(now: KeyState | undefined, expiresAt: number | undefined): number | undefined;
 }
 
-export async function readKeyNow(context: RedisEditContext, target: NamedKey): Promise<Parameters<Swap["check"]>> {
-  const reads = new KeyReads(context);
+export async function readKeyNow(
+  context: RedisEditContext,
+  { target, ttlsFrom }: Swap,
+): Promise<Parameters<Swap["check"]>> {
+  const reads = new KeyReads(context, ttlsFrom);
   const [now] = await reads.readStates([target]);
   return [now, now?.ttlMs === undefined ? undefined : reads.startedAt + now.ttlMs];
 }
@@ -47,7 +50,7 @@ export async function swapKey(context: RedisEditContext, swap: Swap): Promise<vo
   try {
     await stageValue(context, swap, name);
     await sendStep(context, db, key, ["WATCH", key, staged]);
-    const expiresAt = swap.check(...(await readKeyNow(context, swap.target)));
+    const expiresAt = swap.check(...(await readKeyNow(context, swap)));
     if (textIn(await createReader(context, { db, key: staged }).ask("TYPE")) === "none")
       throw notUndone(text("The earlier value has expired, or was evicted at once."));
     const expiry: Command = expiresAt === undefined ? ["PERSIST", key] : ["PEXPIRE", key, formatTimeLeft(expiresAt)];

@@ -20,7 +20,7 @@ import type { Value } from "../value";
 import { LeftAlone } from "./left-alone";
 import { correctNote, fromBase64, type NoteOf, VOID, writeNote } from "./notes";
 import { hasExpired, type ListedKey, listSavedKeys, putBack, selectFree, warnOfReturn } from "./put-back";
-import { isSameTime, SavedKeys, toInput } from "./saved-keys";
+import { hasSameValue, isSameTime, SavedKeys, toInput } from "./saved-keys";
 import { readKeyNow, type Swap, swapKey } from "./swap-key";
 
 type Draft = EditDraft<RedisEditContext>;
@@ -143,8 +143,13 @@ export async function draftRenamedKey(undo: KeysUndo, note: NoteOf<"renamed">): 
   const isBack = note.isBack || (await saved.compare([source]))[0];
   const free = isBack ? [] : await selectFree(context, [source], left);
   if (!isBack && free.length === 0) throw left.refuse();
-  const { digest } = saved.find(source) ?? {};
-  const swap = await planSwap(undo, replaced, (now) => now.digest === digest, source.expiresAt);
+  const moved = saved.find(source);
+  const swap = await planSwap(
+    undo,
+    replaced,
+    (now) => moved !== undefined && hasSameValue(moved, now),
+    source.expiresAt,
+  );
   const names = [shownKey(source.key), shownKey(replaced.key)];
   return {
     question: text("Rename {1} back to {0}, and bring back the earlier {1}?", ...names),
@@ -190,8 +195,9 @@ async function planSwap(
     left.add(reason, old.key);
     throw left.refuse();
   };
-  check(...(await readKeyNow(context, old)));
-  return { target: old, input: items, index: old.index, ttlsFrom: items.summary?.exportedAt ?? 0, check };
+  const swap = { target: old, input: items, index: old.index, ttlsFrom: items.summary?.exportedAt ?? 0, check };
+  check(...(await readKeyNow(context, swap)));
+  return swap;
 }
 
 /** RedisJSON keeps neither the spaces of a document nor the way its numbers were written. */
