@@ -138,7 +138,7 @@ export class SavedKeys {
   async compare(keys: readonly NamedKey[]): Promise<readonly (boolean | undefined)[]> {
     return (await this.reads.readStates(keys)).map((now, at) => {
       const old = this.find(keys[at] as NamedKey);
-      return now && old !== undefined && hasSameValue(old, now) && isSameTime(old.ttlMs, now.ttlMs);
+      return now && old !== undefined && hasSavedValue(old, now) && isSameTime(old.ttlMs, now.ttlMs);
     });
   }
 
@@ -150,7 +150,7 @@ export class SavedKeys {
 }
 
 /** A value includes the times to live of its fields. Those of both states must count from the same moment. */
-export const hasSameValue = ({ digest, fieldTtls = [] }: SavedState, now: KeyState): boolean =>
+export const hasSavedValue = ({ digest, fieldTtls = [] }: SavedState, now: KeyState): boolean =>
   digest === now.digest && fieldTtls.every((ttl, at) => isSameTime(ttl, now.fieldTtls?.[at]));
 
 export const isSameTime = (one: number | undefined, other: number | undefined): boolean =>

@@ -20,7 +20,7 @@ import type { Value } from "../value";
 import { LeftAlone } from "./left-alone";
 import { correctNote, fromBase64, type NoteOf, VOID, writeNote } from "./notes";
 import { hasExpired, type ListedKey, listSavedKeys, putBack, selectFree, warnOfReturn } from "./put-back";
-import { hasSameValue, isSameTime, SavedKeys, toInput } from "./saved-keys";
+import { hasSavedValue, isSameTime, SavedKeys, toInput } from "./saved-keys";
 import { readKeyNow, type Swap, swapKey } from "./swap-key";
 
 type Draft = EditDraft<RedisEditContext>;
@@ -112,7 +112,7 @@ export async function draftReplacedKey(undo: KeysUndo, note: NoteOf<"replaced">)
   });
   if (!old || !written) throw damagedCopy();
   const expected = written;
-  const swap = await planSwap(undo, old, (now) => isSameValue(expected, now), note.expiresAt);
+  const swap = await planSwap(undo, old, (now) => hasWrittenValue(expected, now), note.expiresAt);
   const name = shownKey(old.key);
   return {
     question: text("Undo the change to {0}?", name),
@@ -147,7 +147,7 @@ export async function draftRenamedKey(undo: KeysUndo, note: NoteOf<"renamed">): 
   const swap = await planSwap(
     undo,
     replaced,
-    (now) => moved !== undefined && hasSameValue(moved, now),
+    (now) => moved !== undefined && hasSavedValue(moved, now),
     source.expiresAt,
   );
   const names = [shownKey(source.key), shownKey(replaced.key)];
@@ -201,7 +201,7 @@ async function planSwap(
 }
 
 /** RedisJSON keeps neither the spaces of a document nor the way its numbers were written. */
-function isSameValue(written: KeyState, now: KeyState): boolean {
+function hasWrittenValue(written: KeyState, now: KeyState): boolean {
   if (written.line.type !== "json" || now.line.type !== "json") return written.digest === now.digest;
   return isDeepStrictEqual(parseExactly(written), parseExactly(now));
 }
