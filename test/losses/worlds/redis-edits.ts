@@ -94,10 +94,11 @@ async function toItem(client: Redis, name: string, { type, days, value }: Stored
 
 function listFirstWrites(random: Random): readonly Command[] {
   const makeBytes = () => random.pick([random.bytes(random.spread(60)), `${STALE} ${random.seed()}`, "北京"]);
+  // No format begins with these two bytes. The bare pattern may read as CBOR that is too deep for a search to judge.
+  const makeLarge = () => Buffer.alloc(300_000, random.bytes(7)).fill(0xff, 0, 2);
   const create = (type: (typeof TYPES)[number], key: Buffer, size: number): Command[] => {
     const names = times(size, (at) => `m${at + 100}`);
-    if (type === "string")
-      return [["SET", key, size > 100 && random.chance(0.3) ? Buffer.alloc(300_000, random.bytes(7)) : makeBytes()]];
+    if (type === "string") return [["SET", key, size > 100 && random.chance(0.3) ? makeLarge() : makeBytes()]];
     if (type === "list") return [["RPUSH", key, ...names.map((name) => (random.chance(0.3) ? "twin1" : name))]];
     if (type === "set") return [["SADD", key, ...names]];
     if (type === "zset") return [["ZADD", key, ...names.flatMap((name) => [random.below(99) / 7, name])]];
