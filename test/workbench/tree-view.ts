@@ -56,12 +56,29 @@ export class TreeView {
   /** Waits for a row, scrolls to it and returns it as an element. */
   async row(...path: string[]): Promise<Locator> {
     const row = await this.find(path);
+    await this.scrollAboveEdge(row);
     const label = this.page.locator(".label-name").getByText(row.label, { exact: true });
     // Rows above it may come or go before it is clicked, so its index only tells it from namesakes.
     const named = this.painted.and(this.page.locator(`[aria-level="${row.level}"]`)).filter({ has: label });
     if (row.label && (await named.count()) === 1) return named.first();
     const element = this.painted.and(this.page.locator(`[data-index="${row.index}"]`));
     return row.label ? element.filter({ has: label }) : element;
+  }
+
+  /**
+   * Turns the wheel if the lower edge of the view hides the middle of a row. VS Code takes back Playwright's own
+   * scrolling in the next frame, which can fall between the press and the release of a click.
+   */
+  private scrollAboveEdge({ index }: Row): Promise<void> {
+    return this.list.evaluate((list, at) => {
+      const row = list.querySelector(`.monaco-list-rows > [data-index="${at}"]`);
+      if (!row) return;
+      const hidden = row.getBoundingClientRect().bottom - list.getBoundingClientRect().bottom;
+      // A notch of the wheel counts 120, and scrolls by 50 pixels.
+      const wheel = { bubbles: true, wheelDeltaY: (-hidden * 120) / 50 };
+      if (hidden >= row.clientHeight / 2)
+        row.dispatchEvent(new row.ownerDocument.defaultView.WheelEvent("wheel", wheel));
+    }, index);
   }
 
   /** Waits for a row and returns its data. */
