@@ -54,6 +54,7 @@ describe("“Import Connections…” in the workbench", () => {
     const { pane } = await workbench.view("Profiles");
     // The offer moves the link when it appears.
     await workbench.page.getByText(/This project uses .*Redis/).waitFor();
+    await new TreeView(workbench.page, "This Project").find(["Connect to This Project"]);
     await pane.getByText("of your choice").waitFor();
     assert.equal(await workbench.page.getByText(/^Connect (to|and) /).count(), 1);
     const button = pane.getByText("import connections");
@@ -266,7 +267,11 @@ describe("a project with files for staging and production", () => {
   });
 
   it("gives a checked one a profile of its name", async () => {
+    // A view that returns first shows its old rows, which lose a click. Another port tells the new rows from them.
+    closedPort = await freePort();
+    writeFileSync(join(WORKSPACE, ".env.production"), `REDIS_URL=redis://127.0.0.1:${closedPort}\n`);
     await workbench.runCommand("Cluster Observer: Find Project's Servers");
+    await offer.pane.getByText(`127.0.0.1:${closedPort}`).waitFor();
     await (await findBox()).click();
     await offer.pane.locator(".monaco-checkbox.checked").waitFor();
     assert.equal(contacts, 0);
