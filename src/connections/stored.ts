@@ -70,6 +70,12 @@ export const expandedRowsKey = (system: string): string => `${system}.expandedRo
  */
 export const fileConnectionKey = (system: string): string => `${system}.fileConnection`;
 
+/** The `workspaceState` key of a `string[]` with the routine questions before sending that the user has turned off. */
+export const SKIPPED_QUESTIONS_KEY = "skippedQuestions";
+
+/** The `workspaceState` key of the ID of the profile that the Go to commands start in. */
+export const LAST_PROFILE_KEY = "lastProfile";
+
 /** The `workspaceState` key of a `StoredTraces`. */
 export const MARK_TRACES_KEY = "markTraces";
 
