@@ -44,7 +44,7 @@ import {
 } from "./manifest/features";
 import { keybindings, TREE_KEYS } from "./manifest/keybindings";
 import { IN_TREE, rowActionItems } from "./manifest/rows";
-import { SCHEMA_COMMANDS, SCHEMA_FILE_ITEMS, SCHEMA_PALETTE_ITEMS } from "./manifest/schemas";
+import { SCHEMA_CATEGORY, SCHEMA_COMMANDS, SCHEMA_FILE_ITEMS, SCHEMA_PALETTE_ITEMS } from "./manifest/schemas";
 import { submenus, withSubmenus } from "./manifest/submenus";
 import { views, walkthrough } from "./manifest/views";
 
@@ -212,6 +212,7 @@ function commands(): Entry[] {
 function findCategory(id: string): string {
   // Its title in the palette names the system.
   if (id === OPEN_CONSOLE) return CATEGORY;
+  if (id in SCHEMA_COMMANDS) return SCHEMA_CATEGORY ?? CATEGORY;
   return featureCategory(id) ?? systems.find((system) => id.startsWith(`${system.id}.`))?.title ?? CATEGORY;
 }
 
@@ -429,8 +430,7 @@ function systemPaletteItems(system: System): Entry[] {
     const inEditor = CONSOLE_CONDITIONS[`${system.id}.${id}`];
     if (inEditor) return { command, when: inEditor };
     const edit = system.edits?.find((candidate) => candidate.id === id);
-    // The button in a view's title repeats the general command of its feature.
-    if (edit?.isMenuOnly || `${system.id}.${id}` in FEATURE_VIEW_COMMANDS) return { command, when: "false" };
+    if (edit?.isMenuOnly) return { command, when: "false" };
     if (id in TITLE_COMMANDS && (id !== "filter" || findFilterBox(system))) return { command, when: "false" };
     // It needs selected rows.
     if (id === "saveToFile") return { command, when: "false" };

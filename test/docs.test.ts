@@ -49,7 +49,8 @@ describe("the manual", () => {
 
   it("has every setting, with its default, in the table of settings", () => {
     const { contributes } = JSON.parse(read(join(top, "package.json")));
-    const settings = Object.entries<{ default: unknown }>(contributes.configuration.properties);
+    const groups: { properties: Record<string, { default: unknown }> }[] = contributes.configuration;
+    const settings = groups.flatMap(({ properties }) => Object.entries(properties));
     const [, table = ""] = read(join(top, "docs/reference/settings.md")).split(/^## Settings$/m);
     const rows = [...table.matchAll(/^\| `([\w.]+)` \|.+\| `(.+)` \|$/gm)];
     assert.deepEqual(

@@ -58,12 +58,26 @@ describe("package.json", () => {
       ({ when }) => !/activeWebviewPanelId|resourceScheme|resourceFilename/.test(when),
     );
     const find = (pattern: RegExp) => entries.map(({ line }) => line).filter((line) => pattern.test(line));
-    for (const job of [/Consumer Lag/, /Lock Status/, /Produce/, /^(Redis|Cluster Observer): Analyze/])
+    for (const job of [
+      /^(Kafka|Cluster Observer): Consumer Lag/,
+      /^(Redis|Cluster Observer): Lock Status/,
+      /Produce/,
+      /^(Redis|Cluster Observer): Analyze/,
+    ])
       assert.equal(find(job).length, 1, `${find(job)}`);
     for (const { title } of systems)
       assert.equal(find(new RegExp(`^(${title}|Cluster Observer): Search`)).length, 1, title);
     for (const job of ["Refresh", "Clear Filter", "Stop Watching"])
       assert.equal(listPalette().filter(({ title }) => title.startsWith(job)).length, 1, job);
+  });
+
+  it("has the settings in groups, with the profiles first and the seven intervals last", () => {
+    const groups: { properties: object }[] = JSON.parse(readText("package.json")).contributes.configuration;
+    const names = groups.map(({ properties }) => Object.keys(properties));
+    const intervals = names.flat().filter((name) => /interval$/i.test(name));
+    assert.equal(names[0]?.[0], "clusterObserver.profiles");
+    assert.equal(intervals.length, 7);
+    assert.deepEqual(names.at(-1), intervals);
   });
 
   it("binds each key of a row to at most one edit", () => {
@@ -85,13 +99,13 @@ describe("package.json", () => {
       );
   });
 
-  it("says in the palette what a command changes, and lists it under its system unless several have it", () => {
+  it("says in the palette what a command changes, and lists it under its system", () => {
     const lines = listPalette().map(({ line }) => line);
     assert.deepEqual(
       lines.filter((line) => /: (Delete|Edit|Rename|Move|Purge|Pause|Release)…$|: .*: /.test(line)),
       [],
     );
-    for (const wanted of ["Cluster Observer: Consumer Lag", "Cluster Observer: Lock Status", "Kafka: Delete Topic…"])
+    for (const wanted of ["Kafka: Consumer Lag", "Redis: Lock Status", "Redis: Jobs", "Kafka: Delete Topic…"])
       assert.ok(lines.includes(wanted), wanted);
   });
 

@@ -123,11 +123,17 @@ describe("the menu of a row", () => {
   it("has no bare “Open” beside “Open as Table”, and at most one export", () => {
     for (const row of systems.flatMap(({ id }) => listRows(id))) {
       const all = listCommands(row);
-      const hasTable = all.includes("openAsTable") || all.includes("showEntries");
+      const hasEntries = row.viewItem.includes("entries:offered");
+      const hasTable = all.includes("openAsTable") || hasEntries;
       assert.equal(all.includes("open"), row.viewItem.includes("readable") && !hasTable, row.viewItem);
-      assert.equal(all.includes("openAsJson"), all.includes("showEntries"), row.viewItem);
+      assert.equal(all.includes("openAsJson"), hasEntries, row.viewItem);
       assert.ok(all.filter((id) => id.includes("export")).length <= 1, row.viewItem);
     }
+  });
+
+  it("does not repeat the page that a click opens", () => {
+    const all = ["redis", "kafka"].flatMap(listRows).flatMap((row) => listCommands(row));
+    for (const id of ["showEntries", "kafka.browseMessages", "kafka.tailTopic"]) assert.ok(!all.includes(id), id);
   });
 
   it("offers to disconnect only while connected", () => {

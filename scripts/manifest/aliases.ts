@@ -9,7 +9,7 @@ const RETIRED = `
   openManual refreshAll removeProfile restoreCheckpoint saveCheckpoint setPassword showHealth showLag showListTable
   showLocks testConnection cassandra.goToPartition cassandra.search hdfs.goToPath hdfs.search hdfs.setReplication
   hdfs.upload kafka.addPartitions kafka.createTopic kafka.deleteRecords kafka.goToGroup kafka.goToOffset
-  kafka.goToTopic kafka.produceInEditor kafka.replay kafka.resetOffsets kafka.search kafka.skipRecord
+  kafka.goToTopic kafka.replay kafka.resetOffsets kafka.search kafka.skipRecord
   kafka.tailTopic memcached.deletePattern memcached.goToKey memcached.setKey mongodb.goToDocument
   mongodb.insertDocument mongodb.search rabbitmq.goToExchange rabbitmq.goToQueue rabbitmq.move rabbitmq.peek
   rabbitmq.publish redis.analyzeMemory redis.deletePattern redis.goToKey redis.openKeyAsTable redis.search

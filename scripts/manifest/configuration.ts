@@ -10,7 +10,8 @@ import { RULE_IDS, RULE_SUMMARIES } from "../../src/features/rules/catalog";
 import { RULE_LEVELS } from "../../src/features/rules/level";
 import { systems } from "../../src/systems/index";
 import { ROUTE_FIELDS } from "../../src/systems/kit/connection/route-fields";
-import { type Entry, ID, type Json } from "./entry";
+import type { Entry, Json } from "./entry";
+import { groupSettings } from "./setting-groups";
 
 const VALUE_SCHEMAS: Readonly<Record<Field["type"], Entry>> = {
   text: { type: "string" },
@@ -114,7 +115,6 @@ function profilesSchema(): Entry {
   return {
     type: "array",
     scope: "resource",
-    order: 1,
     default: [],
     markdownDescription: "%setting.profiles%",
     items: {
@@ -204,7 +204,7 @@ function liveTreesSchema(): Entry {
   };
 }
 
-export function configuration(): Entry {
+export function configuration(): Entry[] {
   const settings: [string, Entry][] = [
     ["timeout", number("timeout", 10, 1, 600)],
     ["pageSize", number("pageSize", 500, 10, 500)],
@@ -252,20 +252,17 @@ export function configuration(): Entry {
     ...decodeSchema("%setting.decode.all%"),
     scope: "resource",
     default: {},
-    order: settings.length + 2,
   };
   const hide = {
     type: "array",
     items: { type: "string" },
     default: [],
-    order: settings.length + 3,
     markdownDescription: "%setting.search.hide%",
   };
   const links = {
     type: "array",
     scope: "application",
     default: [],
-    order: settings.length + 4,
     markdownDescription: "%setting.links%",
     items: {
       type: "object",
@@ -275,15 +272,11 @@ export function configuration(): Entry {
       defaultSnippets: [{ body: { pattern: "order (O-\\\\d+)", address: "cluster://local/redis/0/order:$1" } }],
     },
   };
-  const properties = settings.map(([name, schema], index) => [`${ID}.${name}`, { ...schema, order: index + 2 }]);
-  return {
-    title: "Cluster Observer",
-    properties: {
-      [`${ID}.profiles`]: profilesSchema(),
-      ...Object.fromEntries(properties),
-      [`${ID}.decode`]: decode,
-      [`${ID}.search.hide`]: hide,
-      [`${ID}.links`]: links,
-    },
-  };
+  return groupSettings([
+    ["profiles", profilesSchema()],
+    ...settings,
+    ["decode", decode],
+    ["search.hide", hide],
+    ["links", links],
+  ]);
 }

@@ -36,7 +36,7 @@ export const FEATURE_COMMANDS = icons(false);
 /** Commands that only make sense on a row. */
 export const FEATURE_ROW_COMMANDS = icons(true);
 
-/** Commands of one system: the icons in the title of its view. */
+/** Commands of one system: its entries in the palette, and the icons in the title of its view. */
 export const FEATURE_VIEW_COMMANDS = Object.fromEntries(
   features.flatMap((feature) => listViewCommands(feature, systems).map(({ id }) => [id, feature.icon])),
 );
@@ -49,6 +49,8 @@ export function featureCategory(id: string): string | undefined {
     if (feature.edits?.[id]) return systems.find((system) => system.id === feature.editSystem)?.title;
     const { start, stop, show, system: recorder } = feature.recording ?? {};
     if ([start, stop, show].includes(id)) return systems.find((system) => system.id === recorder)?.title;
+    const { pages } = feature;
+    if (pages?.commands.includes(id)) return systems.find((system) => system.id === pages.system)?.title;
     const isInPalette = listFeatureCommands(feature).some((command) => command.id === id && !command.needsRow);
     const [system, other] = offering(feature);
     if (isInPalette && system && !other) return system.title;
@@ -70,16 +72,19 @@ function buildPaletteCondition(feature: Feature, command: string): string {
   if (command === recording?.stop || command === recording?.show) return `${ID}.recording.${feature.id}`;
   if (command === feature.watches?.stop || command === feature.polling?.refresh) return "false";
   if (command === feature.show && offering(feature).every((system) => hasOwnCommand(feature, system))) return "false";
+  const { pages } = feature;
+  const unless = pages?.emptyKey && pages.commands.includes(command) ? ` && !${ID}.${pages.emptyKey}` : "";
   return offering(feature)
     .filter(({ id }) => !feature.edits?.[command] || id === (feature.editSystem ?? id))
     .filter(({ id }) => !feature.pages?.commands.includes(command) || id === (feature.pages.system ?? id))
     .filter(({ id }) => command !== recording?.start || id === recording.system)
-    .map((system) => `${viewId(system)}.shown`)
+    .map((system) => `${viewId(system)}.shown${unless}`)
     .join(" || ");
 }
 
 /** Whether a system has a command under its own name that opens the feature for a whole connection. */
 const hasOwnCommand = (feature: Feature, system: System): boolean =>
+  listViewCommands(feature, [system]).length > 0 ||
   listShortcuts(feature, [system]).some((shortcut) => !shortcut.place || findFixedPath(shortcut));
 
 /** The command of each feature lists the watches of all, so the menus need only one. */

@@ -9,12 +9,14 @@ export const IN_TREE = `view =~ /^${ID}\\.(${systems.map(({ id }) => id).join("|
 
 export const rowActionItems = (): Entry[] =>
   ROW_ACTIONS.flatMap((action) => {
-    const { command, group, button } = action;
+    const { command, group, button, repeatsClick } = action;
     const system = findSystem(action.system ?? "");
     const when = [
       system ? rowOfSystem(system) : IN_TREE,
       `viewItem =~ /${buildRowPattern(action)}/`,
       ...(action.when ? [`${ID}.${action.when}`] : []),
     ].join(" && ");
-    return [button && `inline@${button}`, group].flatMap((place) => (place ? [item(command, when, place)] : []));
+    return [button && `inline@${button}`, !repeatsClick && group].flatMap((place) =>
+      place ? [item(command, when, place)] : [],
+    );
   });

@@ -21,7 +21,12 @@ export interface Feature {
   /** a command on a whole profile */
   readonly showProfile?: string;
   /** The commands that open further pages of the feature, and the ID of the system if only one has those pages. */
-  readonly pages?: { readonly commands: readonly string[]; readonly system?: string };
+  readonly pages?: {
+    readonly commands: readonly string[];
+    readonly system?: string;
+    /** The context key that hides these commands from the palette while their pages would be empty. */
+    readonly emptyKey?: string;
+  };
   /** its position among the panels in a row's menu */
   readonly menuOrder: number;
   /** true: each row with the menu entry also has a button */
@@ -64,7 +69,7 @@ export const lag = {
   id: "lag",
   icon: "graph-line",
   show: "showLag",
-  pages: { commands: ["showJobs", "retryFailedJobs"], system: "redis" },
+  pages: { commands: ["showJobs", "retryFailedJobs"], system: "redis", emptyKey: "hasNoJobs" },
   menuOrder: 1,
   polling: { refresh: "refreshLag", interval: { fallback: 5, min: 1 } },
   watches: { watch: "watchGroup", unwatch: "unwatchGroup", stop: "stopWatching", interval: { fallback: 30, min: 5 } },

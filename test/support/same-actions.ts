@@ -11,8 +11,11 @@ export const LISTED_KINDS = [
   ...["rabbitmq.queue", "rabbitmq.exchange", "memcached.key", "mongodb.document", "cassandra.row", "zookeeper.znode"],
 ];
 
-/** A page has its own Refresh, and does not decode a record to see whether it has a schema. */
-const NOT_COMPARED = ["refreshNode", "openSchema"];
+/**
+ * A page has its own Refresh, and decides by itself whether a record may have a schema. The other commands open what a
+ * click opens in the tree.
+ */
+const NOT_COMPARED = ["refreshNode", "openSchema", "showEntries", "kafka.browseMessages", "kafka.tailTopic"];
 
 export const createConnection = (system: string, access: Access): Connection => ({
   profile: { id: "p", name: "p", access },

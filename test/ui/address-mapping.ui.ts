@@ -66,7 +66,7 @@ describe("the offer to map an advertised address", () => {
   it("is on a topic's page, which reads again with the saved map", async () => {
     const view = await workbench.view("Kafka", { alone: true });
     await view.expand("docker", "Topics");
-    await view.menu(["docker", "Topics", "orders"], "Browse Records…");
+    await (await view.row("docker", "Topics", "orders")).locator(".monaco-icon-label").click();
     const panel = new SearchPanel(workbench);
     await panel.button("Map Addresses…").waitFor();
     assert.doesNotMatch((await panel.progress()).join(), /0 records/);

@@ -110,13 +110,13 @@ describe("every kind of table", () => {
     jobs: {
       ...ofRides(FAILED),
       async open() {
-        await workbench.runCommand("Cluster Observer: Jobs");
+        await workbench.runCommand("Redis: Jobs");
       },
     },
     monitor: {
       cell: ["Holder", "worker-1"],
       sorted: ["Lock", ["lock:a", "lock:b"]],
-      open: () => workbench.runCommand("Cluster Observer: Lock Status"),
+      open: () => workbench.runCommand("Redis: Lock Status"),
     },
     analysis: {
       cell: ["Type", "list"],

@@ -75,7 +75,7 @@ describe("edits of Kafka in the workbench", () => {
   it("offers no change in a profile that observes", async () => {
     await view.expand("looks", "Topics");
     const entries = await view.entries("looks", "Topics", ORDERS);
-    const looking = ["Browse Records…", "Tail Topic…", "Consumer Lag", "Copy", "Allow Editing…", "More"];
+    const looking = ["Consumer Lag", "Copy", "Allow Editing…", "More"];
     assert.deepEqual(entries, looking);
     const more = await view.submenuEntries(["looks", "Topics", ORDERS], "More");
     assert.deepEqual(more, [

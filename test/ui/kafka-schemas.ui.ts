@@ -67,7 +67,7 @@ describe("schema files in the workbench", () => {
 
   it("leads from an empty registry to a record that Confluent's consumer reads", async () => {
     const { quickInput, page } = workbench;
-    await workbench.runCommand("Cluster Observer: Check Schema Against Registry…");
+    await workbench.runCommand("Kafka: Check Schema Against Registry…");
     await quickInput.pick("parcel.avsc");
     await quickInput.pick("shop");
     await quickInput.says("new subject");
@@ -139,7 +139,7 @@ describe("schema files in the workbench", () => {
 
   it("takes a typed subject that is not in the list", async () => {
     const { quickInput } = workbench;
-    await workbench.runCommand("Cluster Observer: Register Schema…");
+    await workbench.runCommand("Kafka: Register Schema…");
     await quickInput.pick("parcel.avsc");
     await quickInput.pick("shop");
     await quickInput.says("previous choice");

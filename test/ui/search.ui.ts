@@ -294,7 +294,7 @@ describe("searching in the workbench", () => {
     await panel.frame.getByRole("button", { name: "Notify on Match", pressed: true }).waitFor();
     await workbench.picture("tail-waiting");
     const view = await workbench.view("Kafka", { alone: true });
-    await view.menu(["shop", "Topics", "orders"], "Browse Records…");
+    await (await view.row("shop", "Topics", "orders")).locator(".monaco-icon-label").click();
     await tab("Topic: orders").waitFor();
     await panel.has("other records", (rows) => rows.length > 0);
     await tools.produce(TOPIC, [{ key: "broken", value: '{"order":900,"card":NaN}' }]);
@@ -312,7 +312,9 @@ describe("searching in the workbench", () => {
 
   it("changes a setting on its row, and keeps the tab over a reload", async () => {
     await workbench.runCommand("View: Close All Editors");
-    await (await workbench.view("Kafka", { alone: true })).menu(["shop", "Topics", TOPIC], "Browse Records…");
+    await (await (await workbench.view("Kafka", { alone: true })).row("shop", "Topics", TOPIC))
+      .locator(".monaco-icon-label")
+      .click();
     await pageTab(/^Configuration/).click();
     await panel.frame.getByRole("gridcell", { name: "retention.ms", exact: true }).click();
     await panel.frame.locator("section.details").getByRole("button", { name: "Change…" }).click();

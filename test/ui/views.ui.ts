@@ -104,11 +104,11 @@ describe("the views of the sidebar", () => {
     const { page, quickInput } = workbench;
     await page.keyboard.press("F1");
     for (const [typed, title] of Object.entries({
-      lag: "Cluster Observer: Consumer Lag",
+      lag: "Kafka: Consumer Lag",
       "redis search": "Redis: Search Keys",
       "redis console": "Cluster Observer: Open Redis Console",
       subscribe: "Redis: Listen to Channel",
-      "failed jobs": "Cluster Observer: Retry Failed Jobs",
+      "redis lock": "Redis: Lock Status",
       tail: "Kafka: Tail Topic",
       messages: "Kafka: Browse Records",
       produce: "Kafka: Produce Record",
@@ -121,6 +121,16 @@ describe("the views of the sidebar", () => {
         (titles) => titles.some((one) => one.startsWith(title)),
       );
     }
+    for (const [typed, first] of Object.entries({
+      "kafka consume": "Kafka: Consumer Lag",
+      "kafka send": "Kafka: Produce Record (Send)…",
+    })) {
+      await quickInput.type(`>${typed}`);
+      await eventually(async () => assert.equal((await quickInput.choices())[0], first));
+    }
+    await quickInput.type(">kafka re");
+    await quickInput.says("Kafka: Reset Offsets");
+    assert.ok(!(await quickInput.choices()).includes("Kafka: Register Schema…"), "no connection has a registry");
     await quickInput.type(">kafka");
     await quickInput.says("Kafka: Browse Records");
     await workbench.picture("palette");

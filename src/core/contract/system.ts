@@ -547,7 +547,13 @@ export interface Shortcut {
    * The kinds of rows that have the command in their menu, and as a button if there is an `icon`. On `places` it opens
    * at once, and on `lists` it shows the prompt.
    */
-  readonly rows?: { readonly places: readonly string[]; readonly lists: readonly string[]; readonly icon?: string };
+  readonly rows?: {
+    readonly places: readonly string[];
+    readonly lists: readonly string[];
+    readonly icon?: string;
+    /** True if a click on these rows opens the same page. The tree's menu then leaves the command out. */
+    readonly repeatsClick?: boolean;
+  };
 }
 
 /** The path that a shortcut opens without a question. Undefined if it asks, or opens the whole connection. */

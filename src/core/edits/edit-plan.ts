@@ -1,7 +1,7 @@
 import { clip } from "../bytes";
 import type { EditOutcome, EditPlan, Loss, ValuePreview } from "../contract/edit";
 import type { RestoreWarning } from "../contract/restore";
-import { count, inEnglish, joinSentences, plural, type Text, text } from "../text";
+import { count, inEnglish, joinSentences, plural, type Text, text, verbatim } from "../text";
 import type { MessageLayout } from "../wording/message-layout";
 
 export const NO_LOSS: Loss = { kind: "nothing" };
@@ -81,14 +81,17 @@ export function planLines(plan: PlanEffects): readonly Text[] {
 }
 
 /** A few names reveal a wrong pattern or selection without opening the list. */
-export function nameItems(review: EditPlan["review"]): readonly Text[] {
-  if (!review?.names) return [];
-  const first = review.names
+function nameItems(review: EditPlan["review"]): readonly Text[] {
+  return review?.names ? [text("{0}: {1}", review.title, formatFirstNames(review.names))] : [];
+}
+
+export function formatFirstNames(names: readonly string[]): Text {
+  const first = names
     .slice(0, MAX_PREVIEWS)
     .map((name) => clip(name, MAX_NAME_CHARACTERS))
     .join(", ");
-  const more = review.names.length - MAX_PREVIEWS;
-  return [text("{0}: {1}", review.title, more > 0 ? text("{0} and {1} more", first, count(more)) : first)];
+  const more = names.length - MAX_PREVIEWS;
+  return more > 0 ? text("{0} and {1} more", first, count(more)) : verbatim(first);
 }
 
 /** @param isAlone true: the plan writes no other value, so the label “Value” adds nothing to the name of a field */

@@ -3,7 +3,7 @@ import { type Address, formatAddress } from "../../core/address";
 import type { AppliedEdit, EditPlan } from "../../core/contract/edit";
 import type { ExportPage, ImportInput } from "../../core/contract/transfer";
 import type { UndoCopy } from "../../core/contract/undo";
-import { nameItems } from "../../core/edits/edit-plan";
+import { formatFirstNames } from "../../core/edits/edit-plan";
 import { CopyFailure, noUndo } from "../../core/edits/undo";
 import { isFailure } from "../../core/failure";
 import { joinSentences, plural, type RenderText, type Text, text } from "../../core/text";
@@ -61,7 +61,8 @@ function keepCopy(host: UndoHost, at: Address, plan: EditPlan, begin: (head: Edi
         version: 1,
         editedAt: Date.now(),
         question: say(plan.question),
-        items: nameItems(plan.review).map(say)[0],
+        // The title of the list, such as “Keys to delete”, would say the opposite of what the undo does.
+        items: plan.review?.names && say(formatFirstNames(plan.review.names)),
         address: formatAddress(at),
         system: observer.connection(at)?.system ?? "",
         route: digestRoute(observer, at),

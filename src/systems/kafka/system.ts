@@ -10,7 +10,7 @@ import { connectionSchema } from "./fields";
 import { describePlace } from "./places";
 import { parseGroup, parseLagTarget, parseRecord, parseTarget } from "./target";
 
-const ON_TOPICS = { places: ["kafka.topic"], lists: [] };
+const ON_TOPICS = { places: ["kafka.topic"], lists: [], repeatsClick: true };
 
 export const kafka: System = {
   id: "kafka",
@@ -119,7 +119,7 @@ export const kafka: System = {
     crowded: {
       "topic ": ["open", "changeConfig", "addPartitions"],
       "(partition|group) ": ["skipRecord"],
-      "record ": [],
+      "record ": ["decodeAs", "openSchema"],
     },
     withoutOpenButton: ["kafka.topic"],
     decodable: ["kafka.record"],

@@ -21,6 +21,8 @@ export interface RowAction extends RowFilter {
   readonly when?: string;
   /** True if it takes several rows at once. */
   readonly many?: boolean;
+  /** True if a click on the tree's row opens the same page, so that only the menus of pages need it. */
+  readonly repeatsClick?: boolean;
 }
 
 const ANY_ROW = [ANY_NODE, CONNECTION_KIND];
@@ -103,11 +105,18 @@ export function listFeatureActions(feature: Feature, system: System): RowAction[
       command,
       group,
       has: [`${id}:offered`],
+      repeatsClick: needsRow,
       ...(offer.onMarkedRows !== "menu" && { button: 2 }),
     },
     ...listShortcuts(feature, [system]).map(
       ({ id: own, rows }) =>
-        rows && { command: own, group, on: [...rows.places, ...rows.lists], ...(rows.icon && { button: 1 }) },
+        rows && {
+          command: own,
+          group,
+          repeatsClick: rows.repeatsClick,
+          on: [...rows.places, ...rows.lists],
+          ...(rows.icon && { button: 1 }),
+        },
     ),
     ifMarked(watches?.watch, "unwatched", "1_panel@2"),
     ifMarked(watches?.unwatch, "watched", "1_panel@2"),

@@ -22,7 +22,7 @@ import {
 } from "./column-widths";
 import { usePanel } from "./hooks";
 import { type BoundAction, listChecked } from "./item-actions";
-import { arrangeMenu } from "./item-menu";
+import { arrangeMenu, groupCopies } from "./item-menu";
 import { cellText, foldEffect, type Line, nextSort } from "./lines";
 import type { Cell, CellAction, Column, Row, Sort } from "./protocol/table";
 import { CheckAll, type RowSelection, useToggle } from "./row-selection";
@@ -183,13 +183,11 @@ export function Table(props: TableProps) {
       onOpen && !row.link ? { id: "details", label: words.openRow, onPick: () => onOpen(row.id) } : undefined,
       edit && { id: "editCell", label: words.editCell, icon: "edit", onPick: edit },
       ...own.map((action) => ({ ...action, onPick: () => props.onAction?.(action.id, row.id) })),
-      ...arrangeMenu(
-        shared.filter(({ id }) => !row.actions?.includes(id)),
-        words.more,
-      ),
+      ...shared.filter(({ id }) => !row.actions?.includes(id)),
       onCopy && { id: "copyRow", label: words.copyRowAs, icon: "copy", onPick: () => onCopy(row.id) },
     ].filter((item) => item !== undefined);
-    const items = shared.length && listMeant(row).length > 1 ? arrangeMenu(shared, words.more) : ofOneRow;
+    const isForSeveral = shared.length > 0 && listMeant(row).length > 1;
+    const items = arrangeMenu(isForSeveral ? shared : groupCopies(ofOneRow, words.copies), words.more);
     // Drawings and times that tick have no value to search for.
     if (!onCell || !cellText(cell))
       return { items, copy: () => void navigator.clipboard.writeText(readCell(cell, panel)) };

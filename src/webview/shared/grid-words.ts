@@ -7,6 +7,7 @@ export const GRID_WORDS = {
   fitColumn: translate("Fit Column to Content"),
   resetWidths: translate("Reset Column Widths"),
   copyCell: translate("Copy Cell"),
+  copies: translate("Copy"),
   copyRowAs: translate("Copy Row…"),
   filterByCell: translate("Filter by This Value"),
   findCell: translate("Find Everywhere"),

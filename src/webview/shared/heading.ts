@@ -11,6 +11,8 @@ export interface Action {
   readonly title?: string;
   /** True: a double click on a row runs it. */
   readonly isDefault?: boolean;
+  /** True: the menu of a row lists it in its submenu. */
+  readonly isRare?: boolean;
   /** True: the Delete key runs it on the active row. It must ask for confirmation. */
   readonly isDelete?: boolean;
   /** True: the details show it as a labelled button. Other actions are icons beside their title, or in its menu. */

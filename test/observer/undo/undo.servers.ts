@@ -80,7 +80,7 @@ describe("the copies of edits", () => {
     await client.set("user:1", "theirs");
     await undos.undoLast();
     const { state, items } = (await undos.store.list())[0]?.head ?? {};
-    assert.deepEqual([state, items], ["partlyUndone", "Keys to delete: user:1, user:2"]);
+    assert.deepEqual([state, items], ["partlyUndone", "user:1, user:2"]);
     await client.del("user:1");
     await undos.undoLast();
     assert.deepEqual([await client.mget("user:1", "user:2"), listFolders()], [["a", "b"], []]);

@@ -155,13 +155,11 @@ export interface Row {
 }
 
 /** An action that an item has wherever it is shown. It sends "itemAction". */
-export interface ItemAction extends Pick<Action, "id" | "label" | "icon"> {
+export interface ItemAction extends Pick<Action, "id" | "label" | "icon" | "isRare"> {
   /** The ID of the action's command, such as `redis.delete`. The action's own ID is the last part of that. */
   readonly command: string;
   /** True if the action is one of its system's edits. */
   readonly isEdit?: boolean;
-  /** True if a menu lists the action in its submenu. */
-  readonly isRare?: boolean;
   /** True if the action takes several rows at once. */
   readonly many?: boolean;
   /** The key that starts the action. "delete" is Delete, and "rename" is F2. */

@@ -3,11 +3,13 @@ import { type Address, child, connectionAddress } from "../../../../core/address
 import type { Job, JobChange, JobState } from "../../../../core/contract/job-queues";
 import { getWaitingKey, parseQueueId } from "../../../../core/frameworks/job-queues/queue-ids";
 import { text } from "../../../../core/text";
+import { lag } from "../../../../features/features";
 import { chooseState, listQueues } from "../../../../features/jobs/job-list";
 import { countFailedJobs, jobFigures } from "../../../../features/lag/job-rows";
 import { pickConnection } from "../../../command-kit/command";
 import { allowEditing } from "../../../edits/allow-editing";
 import { copy } from "../../../notifications";
+import { ContextFlag } from "../../../status-item";
 import type { TroublePanel } from "../../frame/feature";
 import { COPY_JOB, JOB_ACTION_WORDS, toChange } from "./job-actions";
 import { buildJobDetails, formatTrace, OPEN_CODE } from "./job-details";
@@ -76,12 +78,24 @@ export function activateJobs(context: ListContext): TroublePanel & { readonly sh
     );
     if (connection) await showFirstQueue(connection, state);
   };
+  hideCommandsWithoutJobs(context);
   context.addCommands({ showJobs: pickAndShow(), retryFailedJobs: pickAndShow("failed") });
   return {
     show,
     showTrouble: ({ connection, id, state }) =>
       id === undefined ? showFirstQueue(connection) : show(connection, id, state === "failed" ? state : undefined),
   };
+}
+
+/** The commands stay in the palette until a server has been read, since it may have jobs. */
+function hideCommandsWithoutJobs({ service, extension }: ListContext): void {
+  const isEmpty = new ContextFlag(lag.pages.emptyKey);
+  const update = () => {
+    const snapshots = service.currentSnapshots(lag.pages.system);
+    isEmpty.set(snapshots.length > 0 && snapshots.every((snapshot) => listQueues(snapshot).length === 0));
+  };
+  extension.subscriptions.push({ dispose: service.onDidChange(update) });
+  update();
 }
 
 /** Plans, confirms and applies a change of jobs. */

@@ -3,6 +3,7 @@ import type { Edit } from "../../../../../core/contract/edit";
 import { ENTRY_FACTS, type SearchHit } from "../../../../../core/contract/search";
 import { TimeSlice } from "../../../../../core/deadline";
 import { type LocaleContext, type Text, text } from "../../../../../core/text";
+import { namedSchema } from "../../../../../decoders/schemas/wire-format";
 import { hitId, inOrder } from "../../../../../features/search/kept-hits";
 import { type HitParts, readParts } from "../../../../../observer/search/hit-parts";
 import { cellText } from "../../../../../webview/panel/lines";
@@ -29,9 +30,19 @@ export function listActions(hit: SearchHit): readonly string[] {
 /** Undefined for a message, and for a part of an item: Delete on one row of a file must not take the file. */
 function findHitItem({ address, item, file, channel }: SearchHit): PageItem | undefined {
   if (channel || item.isEntry || file?.row !== undefined) return undefined;
-  if (item.facts.has("offset")) return { address, type: item.value === null ? "tombstone" : undefined };
+  if (item.facts.has("offset")) {
+    const omits = mayHaveSchema(item) ? [] : ["openSchema"];
+    return { address, type: item.value === null ? "tombstone" : undefined, omits };
+  }
   return { address, type: file?.type ?? item.facts.get("key.type")?.toString() };
 }
+
+/** False if the key and the value of a record are plain text, and no header names a schema for them. */
+const mayHaveSchema = (item: SearchHit["item"]): boolean =>
+  (["key", "value"] as const).some((role) => {
+    const bytes = item[role];
+    return bytes !== null && (item.text(role) === undefined || namedSchema(bytes, { role, headers: item.headers }));
+  });
 
 export const PUBLISH: Edit = { id: "publish", title: text("Publish to Channel…"), on: [], group: "create" };
 
@@ -124,10 +135,10 @@ export function searchFrame(
         icon: "go-to-file",
         isDefault: true,
       },
-      { id: "compare", label: write.say(text("Compare with…")), icon: "arrow-swap" },
+      { id: "compare", label: write.say(text("Compare with…")), icon: "arrow-swap", isRare: true },
       ...(mayEdit ? [send, { id: "editAndResend", label: write.say(text("Edit and Resend…")), icon: "edit" }] : []),
       { id: PUBLISH.id, label: write.say(PUBLISH.title), icon: "broadcast" },
-      { id: "hide", label: write.say(text("Hide Similar…")), icon: "eye-closed" },
+      { id: "hide", label: write.say(text("Hide Similar…")), icon: "eye-closed", isRare: true },
       { id: "copyAddress", label: write.say(text("Copy Address")), icon: "link" },
     ],
     noRows: write.say(explainNoRows(snapshot)),
