@@ -140,7 +140,7 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
       ...documentCommands(views, services, reports),
       ...decodeCommands(services),
       ...favoriteCommands({ services, favorites, features, reveal }),
-      ...goToCommands(views, services),
+      ...goToCommands(views, services, context.workspaceState),
       ...linkCommands(services, showAddress),
       ...codeLinkCommands(services, openAddress),
       ...editCommands(views, services, editor),

@@ -1,5 +1,5 @@
 // The box that asks for a name below a connection.
-import { l10n, type QuickPickItem, window } from "vscode";
+import { l10n, type QuickPickItem, ThemeIcon, window } from "vscode";
 import type { Address } from "../../core/address";
 import type { GoTo, Suggestion } from "../../core/contract/system";
 import { addFilterChoice, type BoxChoice } from "../../observer/names/filter-choice";
@@ -14,6 +14,13 @@ const TYPING_PAUSE_MS = 150;
 
 interface PlaceItem extends QuickPickItem {
   readonly choice: BoxChoice;
+}
+
+interface AddressQuestion extends GoTo {
+  readonly mayBeNew?: boolean;
+  readonly filter?: (typed: string) => Promise<void>;
+  /** Asks the same in another connection. The box has a button for it, and resolves with its answer. */
+  readonly askElsewhere?: (typed: string) => Promise<Address | undefined>;
 }
 
 const toAddress = (choice?: BoxChoice): Address | undefined =>
@@ -32,7 +39,7 @@ function markChoice(choice: BoxChoice): string | undefined {
  */
 export function askAddress(
   observer: Observer,
-  way: GoTo & { readonly mayBeNew?: boolean; readonly filter?: (typed: string) => Promise<void> },
+  way: AddressQuestion,
   top: Address,
   title: string,
   value = "",
@@ -95,11 +102,12 @@ export function askAddress(
   /** Finds what Enter means while the list is not complete. A whole name does not wait for the suggestions. */
   const findFirst = async (signal: AbortSignal): Promise<BoxChoice | undefined> => {
     const typed = await verify(parseTyped(), signal);
-    if (mayFilter(typed) || toAddress(typed)) return listChoices(typed, [])[0];
-    const choices = orderChoices(typed, await suggest(signal));
+    if (toAddress(typed)) return listChoices(typed, [])[0];
+    const choices = listChoices(typed, await suggest(signal));
     if (signal.aborted) return undefined;
     showChoices(choices);
-    return choices[0] === typed ? typed : verify(choices[0], signal);
+    const [first] = choices;
+    return first === typed || first?.state === "filter" ? first : verify(first, signal);
   };
   /** Asks the server again, since suggestions may come from a cache, and a missing name may exist by now. */
   const verify = async (choice: NameChoice | undefined, signal: AbortSignal) =>
@@ -141,8 +149,14 @@ export function askAddress(
     box.title = title;
     box.value = value;
     const help = l10n.t("{0} (for example {1})", localize(way.help), way.placeholder);
-    box.placeholder = way.filter ? l10n.t("A part or pattern filters the tree. {0}", help) : help;
+    box.placeholder = way.filter ? l10n.t("A pattern filters the tree. {0}", help) : help;
     box.ignoreFocusOut = true;
+    if (way.askElsewhere)
+      box.buttons = [{ iconPath: new ThemeIcon("arrow-swap"), tooltip: l10n.t("Select Connection…") }];
+    box.onDidTriggerButton(() => {
+      box.hide();
+      resolve(way.askElsewhere?.(box.value));
+    });
     box.onDidChangeValue(changed);
     box.onDidAccept(() => void accept());
     box.onDidHide(() => {

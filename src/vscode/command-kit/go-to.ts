@@ -1,5 +1,7 @@
-import { commands as editorCommands, l10n, window } from "vscode";
+import { commands as editorCommands, l10n, type Memento, window } from "vscode";
+import { LAST_PROFILE_KEY } from "../../connections/stored";
 import { type Address, child, connectionAddress, formatAddress, parseAddress, root } from "../../core/address";
+import type { Connection } from "../../core/contract/system";
 import type { Text } from "../../core/text";
 import type { Observer } from "../../observer/observer";
 import { findSystem } from "../../systems/index";
@@ -10,13 +12,17 @@ import type { Services } from "../services";
 import { buildPageCommand } from "../tree/clicks";
 import { type ClusterView, viewAt } from "../tree/cluster-view";
 import { type Row, rowId } from "../tree/rows";
-import { openRow, SHOW_SERVER, toUri } from "../uris";
+import { openRow, PRESERVE_FOCUS, SHOW_SERVER, toUri } from "../uris";
 import { askAddress } from "./ask-address";
 import { addressOfTarget, type Command, connectionItem, listOrAddConnection, pickConnection, pickOne } from "./command";
 import { getSelectedText } from "./selection";
 
 /** The “Go to…” commands of each system (`clusterObserver.<system>.<goTo>`), its fixed rows, and `clusterObserver.goToAddress`. */
-export function goToCommands(views: readonly ClusterView[], services: Services): Record<string, Command> {
+export function goToCommands(
+  views: readonly ClusterView[],
+  services: Services,
+  state: Memento,
+): Record<string, Command> {
   const commands: Record<string, Command> = { goToAddress: () => goToAddress(views, services) };
   for (const view of views) {
     const { id, title } = view.system;
@@ -33,24 +39,36 @@ export function goToCommands(views: readonly ClusterView[], services: Services):
       };
     }
     for (const way of view.system.goTo) {
+      const ask = async (place: Address | undefined, value?: string): Promise<Address | undefined> => {
+        if (!place) return undefined;
+        void state.update(LAST_PROFILE_KEY, place.profile);
+        const top = root(place.profile, place.connection);
+        const filter = way.canFilter && ((typed: string) => view.showMatches(typed, place));
+        if (list().length === 1)
+          return askAddress(services.observer, { ...way, filter }, top, `${title}: ${localize(way.title)}`, value);
+        const askElsewhere = async (typed: string) => ask(await pick(), typed);
+        return askAddress(
+          services.observer,
+          { ...way, filter, askElsewhere },
+          top,
+          formatPromptTitle(way.title, top),
+          value,
+        );
+      };
       commands[`${id}.${way.id}`] = async (row?: Row) => {
-        const top = addressOfTarget(row) ?? (await pick());
-        const boxTitle = `${title}: ${localize(way.title)}`;
-        const filter = way.canFilter && ((typed: string) => view.showMatches(typed, top));
-        const address =
-          top &&
-          (await askAddress(
-            services.observer,
-            { ...way, filter },
-            root(top.profile, top.connection),
-            boxTitle,
-            getSelectedText(),
-          ));
+        const place = addressOfTarget(row) ?? findInLastProfile(list(), state) ?? (await pick());
+        const address = await ask(place, getSelectedText());
         if (address) await goTo(view, address);
       };
     }
   }
   return commands;
+}
+
+/** Returns undefined unless the profile of the last “Go to” has exactly one of these connections. */
+function findInLastProfile(connections: readonly Connection[], state: Memento): Address | undefined {
+  const [only, other] = connections.filter(({ profile }) => profile.id === state.get(LAST_PROFILE_KEY));
+  return only && !other ? connectionAddress(only) : undefined;
 }
 
 /** Asks for something below a connection, in the first way that its system has. */
@@ -104,9 +122,13 @@ export async function show(view: ClusterView, address: Address): Promise<Row> {
   return row;
 }
 
-/** Like `show`, but also opens the page of a topic or folder, as a click on its row does. */
+/** Like `show`, but also opens the page of a topic or folder, and gives it the focus. */
 async function goTo(view: ClusterView, address: Address): Promise<void> {
   const row = await show(view, address);
   const page = row.type === "node" && row.node.expandable && buildPageCommand(row.node);
-  if (page) await editorCommands.executeCommand(page.command, ...(page.arguments ?? []));
+  if (page)
+    await editorCommands.executeCommand(
+      page.command,
+      ...(page.arguments ?? []).filter((one) => one !== PRESERVE_FOCUS),
+    );
 }

@@ -4,7 +4,7 @@ import type { Gap } from "../../../core/contract/coverage";
 import type { Fact } from "../../../core/contract/fact";
 import { getApiDetail, type Node, type Page, type PageRequest, type Suggestion } from "../../../core/contract/system";
 import { coverageOf } from "../../../core/coverage";
-import { throwIfAborted } from "../../../core/deadline";
+import { inSlices, throwIfAborted } from "../../../core/deadline";
 import { Failure, isFailure, nothingAt } from "../../../core/failure";
 import { listNamePrefixes } from "../../../core/names/stored-forms";
 import { advise, count, size, type Text, text, verbatim } from "../../../core/text";
@@ -20,7 +20,7 @@ import {
   rowsAbove,
   rowsAboveNamespace,
 } from "./name-address";
-import type { NameView } from "./name-view";
+import { filterNames, type NameView } from "./name-view";
 import type { LevelRow } from "./tree-page";
 
 /**
@@ -218,15 +218,22 @@ export class NameTree {
     ];
   }
 
-  /** Known names that begin with the typed text, as it is or encoded, after scanning for a short time. */
+  /**
+   * Known names that begin with the typed text, as it is or encoded, and then those that contain it. It scans for a short
+   * time first.
+   */
   async suggest(_way: string, typed: string, signal: AbortSignal): Promise<readonly Suggestion[]> {
     const prefixes = listNamePrefixes(typed.replace(/\*$/, ""));
     const end = performance.now() + TIMEOUT_MS;
     for (let resume = false; ; resume = true) {
       const { view, gaps = [] } = await this.options.names({ begins: !resume, resume }, signal);
       const found = prefixes.flatMap((prefix) => namesBelow(view.names, prefix, SUGGESTIONS));
-      const names = [...new Map(found.map((name) => [name.toString("latin1"), name])).values()].slice(0, SUGGESTIONS);
+      let names = selectSuggestions(found);
       if (names.length < SUGGESTIONS && gaps[0]?.state === "scanning" && performance.now() < end) continue;
+      if (names.length < SUGGESTIONS && !/[*?]/.test(typed)) {
+        const matches = await inSlices(filterNames(view.names, typed, SUGGESTIONS), signal);
+        names = selectSuggestions([...names, ...namesBelow(matches, Buffer.alloc(0), SUGGESTIONS)]);
+      }
       // Longer names are truncated, so they cannot be suggested.
       const whole = names.filter((name) => name.length < LONG_NAME);
       return whole.map((name) => ({ label: shown(name), address: child(this.options.top, name) }));
@@ -269,6 +276,9 @@ export class NameTree {
     };
   }
 }
+
+const selectSuggestions = (names: readonly Buffer[]): Buffer[] =>
+  [...new Map(names.map((name) => [name.toString("latin1"), name])).values()].slice(0, SUGGESTIONS);
 
 /** The number of keys: exact, a minimum while the scan is incomplete, or unknown. */
 export interface KeyCount {

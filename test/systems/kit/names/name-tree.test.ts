@@ -90,6 +90,13 @@ describe("a tree of names", () => {
     await assert.rejects(tree(undefined, ["b"]).find(child(TOP, "b"), NEVER), { code: "refused" });
   });
 
+  it("suggests names that contain what was typed, after those that begin with it", async () => {
+    const labels = (await tree().suggest("goToKey", "user", NEVER)).map(({ label }) => label);
+    assert.match(labels[0] ?? "", /^user/);
+    assert.deepEqual(labels.slice(-2), ["app:user:1", "app:user:2"]);
+    assert.deepEqual(labels, [...new Set(labels)]);
+  });
+
   it("suggests names that begin with what was typed, and tells about a namespace", async () => {
     const suggested = await tree().suggest("goToKey", "app:u*", NEVER);
     assert.deepEqual(suggested[1], { label: "app:user:2", address: child(TOP, "app:user:2") });
