@@ -28,6 +28,7 @@ import {
   IN_CONSOLE,
   LUA_FILE_ITEM,
 } from "./manifest/console";
+import { IN_DRAFT, IN_OTHER_DRAFT, IN_RECORD_DRAFT, IN_RECORDS_FILE } from "./manifest/drafts";
 import { type Entry, ID, item, rowOfSystem, SINGLE_TREE, viewId } from "./manifest/entry";
 import {
   FEATURE_COMMANDS,
@@ -97,7 +98,9 @@ const COMMANDS: Readonly<Record<string, string | undefined>> = {
   changeDraftTopic: "arrow-swap",
   saveDraftToFile: undefined,
   produceFile: "play",
+  produceEntry: undefined,
   selectFileConnection: undefined,
+  askBeforeSending: undefined,
   runTaskAndShowChanges: "play",
   showChangesOfEachRun: undefined,
   markNow: "bookmark",
@@ -237,15 +240,10 @@ function menus(): Record<string, Entry[]> {
   const readable = "resourceScheme =~ /^cluster(-decoded)?$/";
   const anyDocument = "resourceScheme =~ /^cluster(-hex|-decoded)?$/";
   const inSearch = `${IN_SHARED_PANEL} && ${ID}.panelKind == search`;
-  const draft = "resourceScheme == cluster-draft";
-  // The query of a draft is the ID of its edit.
-  const labelled = systems.flatMap(({ edits = [] }) => edits.flatMap(({ id, labelDraft }) => (labelDraft ? id : [])));
-  const isNoRecord = `resource =~ /\\?(${labelled.join("|")})$/`;
-  const recordsFile = `resourceFilename =~ /${RECORDS_FILE_ENDING.replaceAll(".", "\\.")}$/`;
   const senders = Object.entries({
-    produceDraft: `${draft} && !(${isNoRecord})`,
-    sendDraft: `${draft} && ${isNoRecord}`,
-    produceFile: recordsFile,
+    produceDraft: IN_RECORD_DRAFT,
+    sendDraft: IN_OTHER_DRAFT,
+    produceFile: IN_RECORDS_FILE,
   });
   const followable = `${anyDocument} && !activeCustomEditorId && !${ID}.isFollowing`;
   const followed = `${anyDocument} && ${ID}.isFollowing`;
@@ -271,10 +269,12 @@ function menus(): Record<string, Entry[]> {
       { command: `${ID}.addSearchFavorite`, when: inSearch },
       { command: `${ID}.keepPanelOpen`, when: IN_PREVIEW },
       ...senders.map(([id, when]) => ({ command: `${ID}.${id}`, when })),
-      { command: `${ID}.resetDraft`, when: draft },
-      { command: `${ID}.changeDraftTopic`, when: `${draft} && !(${isNoRecord})` },
-      { command: `${ID}.saveDraftToFile`, when: `${draft} && !(${isNoRecord})` },
-      { command: `${ID}.selectFileConnection`, when: recordsFile },
+      { command: `${ID}.resetDraft`, when: IN_DRAFT },
+      { command: `${ID}.changeDraftTopic`, when: IN_RECORD_DRAFT },
+      { command: `${ID}.saveDraftToFile`, when: IN_RECORD_DRAFT },
+      { command: `${ID}.selectFileConnection`, when: IN_RECORDS_FILE },
+      { command: `${ID}.produceEntry`, when: IN_RECORDS_FILE },
+      { command: `${ID}.askBeforeSending`, when: `${ID}.skipsQuestions` },
       { command: `${ID}.follow`, when: followable },
       { command: `${ID}.stopFollowing`, when: followed },
       { command: `${ID}.revealInView`, when: anyDocument },

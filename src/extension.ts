@@ -25,6 +25,7 @@ import { DraftLoader } from "./vscode/drafts/draft-loader";
 import { EditRunner } from "./vscode/edits/edit-runner";
 import { Reports } from "./vscode/edits/reports";
 import { RunningEdits } from "./vscode/edits/running-edits";
+import { SkippedQuestions } from "./vscode/edits/skipped-questions";
 import { UndoCopies } from "./vscode/edits/undo-copies";
 import { createExports } from "./vscode/extension-api";
 import { favoriteCommands } from "./vscode/favorites/favorite-commands";
@@ -68,11 +69,13 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
   const reports = new Reports();
   const runningEdits = new RunningEdits(context.workspaceState, log);
   const undoCopies = new UndoCopies(context, services);
+  const skippedQuestions = new SkippedQuestions(context.workspaceState);
   const editor = new EditRunner(
     services,
     reports,
     runningEdits,
     undoCopies,
+    skippedQuestions,
     (address) => viewAt(views, address, observer),
     (...draft) => drafts.open(...draft),
     async (queue): Promise<void> => (await features.load()).queues.showMessages(queue),
@@ -149,6 +152,7 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
       ...schemaCommands({ services, editor, reports }),
       ...keyCommands(views, editor),
       ...drafts.commands(),
+      askBeforeSending: () => skippedQuestions.clear(),
       ...Object.assign({}, ...views.map((view) => titleCommands(view, services))),
     }),
     { dispose: profiles.onDidChangeRules(() => documents.refreshAll()) },

@@ -2,14 +2,16 @@
 import { systems } from "../../src/systems/index";
 import {
   CONSOLE_LANGUAGE,
+  IN_REDIS_SCRIPT,
   OPEN_CONSOLE,
+  REPEAT_LUA_FILE,
   RESPONSES_LANGUAGE,
   RUN_LINES,
   RUN_LUA_FILE,
   SELECT_TARGET,
 } from "../../src/vscode/console/console-ids";
 import { TEXT_CHANGES } from "../../src/vscode/documents/save-settings";
-import { type Entry, ID, item, viewId } from "./entry";
+import { bindSendKey, type Entry, ID, item, viewId } from "./entry";
 
 export const IN_CONSOLE = `editorLangId == ${CONSOLE_LANGUAGE}`;
 
@@ -18,6 +20,7 @@ export const CONSOLE_COMMANDS = {
   [OPEN_CONSOLE]: "terminal",
   [RUN_LINES]: "play",
   [RUN_LUA_FILE]: "play",
+  [REPEAT_LUA_FILE]: undefined,
   [SELECT_TARGET]: undefined,
 };
 
@@ -29,17 +32,16 @@ export const CONSOLE_CONDITIONS: Readonly<Record<string, string>> = {
   [RUN_LINES]: IN_CONSOLE,
   [SELECT_TARGET]: IN_CONSOLE,
   [RUN_LUA_FILE]: FOR_LUA_FILE,
+  [REPEAT_LUA_FILE]: FOR_LUA_FILE,
 };
 
 /** For the title bar and the context menu of an editor. */
 export const LUA_FILE_ITEM = item(RUN_LUA_FILE, FOR_LUA_FILE, "navigation@1");
 
-export const CONSOLE_KEY: Entry = {
-  command: `${ID}.${RUN_LINES}`,
-  key: "ctrl+enter",
-  mac: "cmd+enter",
-  when: `editorTextFocus && ${IN_CONSOLE}`,
-};
+export const CONSOLE_KEYS: Entry[] = [
+  bindSendKey(RUN_LINES, IN_CONSOLE),
+  bindSendKey(REPEAT_LUA_FILE, `${FOR_LUA_FILE} && ${ID}.${IN_REDIS_SCRIPT}`),
+];
 
 export const CONSOLE_LANGUAGES: Entry[] = [
   {

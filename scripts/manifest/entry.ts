@@ -16,3 +16,11 @@ export const rowOfSystem = (system: System): string =>
   `(view == ${viewId(system)} || view == ${SINGLE_TREE.id} && viewItem =~ / system:${system.id}$/)`;
 
 export const item = (id: string, when: string, group: string): Entry => ({ command: `${ID}.${id}`, when, group });
+
+/** Binds Ctrl+Enter to the command that sends an editor's text. */
+export const bindSendKey = (id: string, when: string): Entry => ({
+  command: `${ID}.${id}`,
+  key: "ctrl+enter",
+  mac: "cmd+enter",
+  when: `editorTextFocus && ${when}`,
+});

@@ -1,6 +1,7 @@
 // The default keybindings.
 import { systems } from "../../src/systems/index";
-import { CONSOLE_KEY } from "./console";
+import { CONSOLE_KEYS } from "./console";
+import { DRAFT_KEYS } from "./drafts";
 import { type Entry, ID, SINGLE_TREE, viewId } from "./entry";
 import { IN_PREVIEW } from "./features";
 
@@ -18,7 +19,8 @@ export function keybindings(): Entry[] {
   ];
   return [
     { command: `${ID}.findEverywhere`, key: "ctrl+shift+alt+f", mac: "cmd+shift+alt+f", when: `${ID}.hasConnections` },
-    CONSOLE_KEY,
+    ...CONSOLE_KEYS,
+    ...DRAFT_KEYS,
     // The keys of VS Code's “Keep Editor”, which has no effect on a webview.
     { command: `${ID}.keepPanelOpen`, key: "ctrl+k enter", mac: "cmd+k enter", when: IN_PREVIEW },
     ...trees.flatMap(({ view, system }) =>

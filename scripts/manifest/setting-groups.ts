@@ -12,7 +12,7 @@ const GROUPS: Readonly<Record<string, RegExp>> = {
   intervals: /\.(interval|watchInterval)$/,
 };
 
-export function groupSettings(settings: readonly (readonly [name: string, schema: Entry])[]): Entry[] {
+export function groupSettings(settings: readonly (readonly [name: string, schema: object])[]): Entry[] {
   for (const [name] of settings) {
     const groups = Object.values(GROUPS).filter((pattern) => pattern.test(name));
     if (groups.length !== 1) throw new Error(`The setting ${name} needs exactly one group in setting-groups.ts`);

@@ -40,6 +40,10 @@ export interface Message {
   readonly mapping?: AddressMapping;
   /** The subject that the sentence reports as missing from a schema registry; see `edits/register-schema.ts`. */
   readonly missingSubject?: string;
+  /** The topic that the sentence reports as missing; see `edits/missing-topic.ts`. */
+  readonly missingTopic?: string;
+  /** True for a line of a plan that is no reason to ask; see `edits/routine.ts`. */
+  readonly isRoutine?: boolean;
 }
 
 /** Entries that are proposed for a connection's address map. */

@@ -9,6 +9,7 @@ import { redisCli } from "../../dev/servers/redis";
 import { type OwnServer, ownServer } from "../systems/redis/own-server";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { type SharedWorkbench, useSharedWindow, WORKSPACE } from "../workbench/shared-window";
+import { LagPanel } from "./lag-panel";
 
 const FILE = join(WORKSPACE, "append.lua");
 const SOURCE = `-- Appends an event.
@@ -77,11 +78,43 @@ describe("a Lua file", () => {
     assert.equal(await redisCli(server, ["-n", "2", "ARCOUNT", "events"]), "1\n");
   });
 
+  it("runs with its last input on Ctrl+Enter, and without the question once that is turned off", async () => {
+    await start();
+    await workbench.quickInput.answer("events , again");
+    await workbench.dialog("Always Run in This Workspace");
+    await waitForResponse('"has 2"');
+    await workbench.page.keyboard.press("ControlOrMeta+Enter");
+    await waitForResponse('"has 3"');
+    assert.equal(await redisCli(server, ["-n", "2", "ARGET", "events", "2"]), "again\n");
+  });
+
   it("has written an array, which a click opens", async () => {
     const view = await workbench.view("Redis", { alone: true });
     await view.expand("dev", "db2");
     await workbench.openDocument(view, ["dev", "db2", "events"]);
     await workbench.editorText("ARGETRANGE events 0 99");
     await workbench.picture("lua-array");
+  });
+
+  it("has written a key, which Go to Key finds by a part of its name", async () => {
+    await workbench.runCommand("View: Close All Editors");
+    await workbench.runCommand("Redis: Go to Key…");
+    await workbench.quickInput.asks("Redis: Go to Key…");
+    await workbench.quickInput.answer("2/vent");
+    await workbench.editorText("ARGETRANGE events 0 99");
+  });
+
+  it("has written no job, so the palette has no commands for jobs", async () => {
+    const { page, quickInput } = workbench;
+    await workbench.runCommand("Redis: Consumer Lag");
+    await new LagPanel(workbench).frame
+      .getByText(/^No .* was found/)
+      .first()
+      .waitFor();
+    await page.keyboard.press("F1");
+    await quickInput.type(">Redis: Re");
+    await quickInput.says("Redis: Rename Key");
+    assert.ok(!(await quickInput.choices()).includes("Redis: Retry Failed Jobs…"));
+    await quickInput.cancel();
   });
 });

@@ -7,7 +7,7 @@ import { servers } from "../../dev/servers/shared";
 import { eventually } from "../support/eventually";
 import { Librdkafka } from "../systems/kafka/librdkafka";
 import { type FixedRegistry, fixedRegistry } from "../systems/kafka/registry/fixed-registry";
-import { Tools } from "../systems/kafka/tools";
+import { deleteTopic, Tools } from "../systems/kafka/tools";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { type SharedWorkbench, useSharedWindow, WORKSPACE } from "../workbench/shared-window";
 import { SearchPanel } from "./search-panel";
@@ -30,6 +30,13 @@ const WRONG = `{
   ]
 }
 `;
+const NEW_TOPIC = "files-ui-new";
+const LOOP = `{ "topic": "${NEW_TOPIC}", "records": [
+  { "key": "a", "value": { "n": 1 } },
+  { "key": "b", "value": { "n": 2 } },
+  { "key": "c", "value": { "n": 3 }, "repeat": 1001 }
+] }`;
+const ALWAYS = "Always Produce in This Workspace";
 const FIRST = '{"note":"{{name}}","total":12.50}';
 
 describe("records files in the workbench", () => {
@@ -44,8 +51,14 @@ describe("records files in the workbench", () => {
     registry = await fixedRegistry({});
     writeFileSync(join(WORKSPACE, "orders.kafka.json"), ORDERS);
     for (const name of ["wrong", "quick"]) writeFileSync(join(WORKSPACE, `${name}.kafka.json`), WRONG);
+    writeFileSync(join(WORKSPACE, "loop.kafka.json"), LOOP);
     const connections = [{ system: "kafka", brokers: kafka.brokers, registry: { url: registry.url } }];
-    const profiles = ["dev", "test"].map((name) => ({ name, access: "edit", connections }));
+    const profiles = ["dev", "test", "live"].map((name) => ({
+      name,
+      access: "edit",
+      production: name === "live",
+      connections,
+    }));
     workbench = await useSharedWindow({
       settings: { "clusterObserver.profiles": profiles },
       viewport: { width: 1440, height: 900 },
@@ -57,7 +70,7 @@ describe("records files in the workbench", () => {
   after(async () => {
     await workbench?.close();
     registry?.close();
-    await tools.cleanUp();
+    await tools.cleanUp(NEW_TOPIC);
   });
 
   const inEditor = (selector: string) => workbench.page.locator(`.editor-group-container.active ${selector}`);
@@ -143,5 +156,106 @@ describe("records files in the workbench", () => {
     await workbench.dialog("Produce");
     await workbench.dismiss("Sent 3 records.");
     assert.deepEqual((await readValues()).slice(5), [FIRST, '{"n":1}', '{"n":2}']);
+  });
+
+  const pressSend = () => workbench.page.keyboard.press("ControlOrMeta+Enter");
+  const readNewValues = async () => (await new Librdkafka(tools.bootstrap).values(NEW_TOPIC)).toSorted();
+
+  async function sendLine(line: number): Promise<void> {
+    await inEditor(".view-line")
+      .filter({ hasText: new RegExp(`"n":\\s${line}`) })
+      .click();
+    await pressSend();
+  }
+
+  async function cancelUnskippable(question: RegExp): Promise<void> {
+    await workbench.page.locator(".monaco-dialog-box").waitFor();
+    assert.equal(await workbench.page.getByRole("button", { name: ALWAYS }).count(), 0);
+    assert.match(await workbench.dialog("Cancel"), question);
+  }
+
+  it("offers to create a missing topic, and then sends the entry at the cursor", async () => {
+    await open("loop.kafka.json", NEW_TOPIC);
+    await sendLine(2);
+    assert.match(await workbench.dialog("Cancel"), /Create the topic files-ui-new\?.*does not exist/s);
+    await pressSend();
+    await workbench.dialog("Options…");
+    await workbench.quickInput.pick("Partitions");
+    await workbench.quickInput.says("Defaults to the broker setting");
+    await workbench.quickInput.answer("3");
+    await workbench.quickInput.pick("Create");
+    await workbench.dialog("Produce");
+    await workbench.dismiss("Sent 1 record.");
+    assert.deepEqual(await readNewValues(), ['{"n":2}']);
+  });
+
+  it("stops asking in this workspace, except for a plan with a warning and in production", async () => {
+    await sendLine(1);
+    await workbench.page.getByRole("button", { name: ALWAYS }).waitFor();
+    await workbench.picture("records-routine");
+    await workbench.dialog(ALWAYS);
+    await workbench.dismiss("Sent 1 record.");
+    await workbench.restartExtension();
+    await open("loop.kafka.json", NEW_TOPIC);
+    await sendLine(1);
+    await workbench.dismiss("Sent 1 record.");
+    await sendLine(3);
+    await cancelUnskippable(/Produce 1,001 records/);
+    await workbench.runCommand("Cluster Observer: Select Connection for Records Files…", "live");
+    await lens("live › kafka").waitFor();
+    await sendLine(1);
+    await cancelUnskippable(/marked as production/);
+    assert.deepEqual(await readNewValues(), ['{"n":1}', '{"n":1}', '{"n":2}']);
+  });
+
+  it("goes to a topic in the last profile, which can be changed, and focuses its page", async () => {
+    const { quickInput, page } = workbench;
+    await workbench.runCommand("Kafka: Go to Topic…", "test");
+    await quickInput.asks("Go to Topic: test › kafka");
+    await quickInput.cancel();
+    await workbench.runCommand("Kafka: Go to Topic…");
+    await quickInput.asks("Go to Topic: test › kafka");
+    await quickInput.type(NEW_TOPIC);
+    await quickInput.press("Select Connection…");
+    await quickInput.pick("dev");
+    await quickInput.asks("Go to Topic: dev › kafka");
+    await quickInput.accept();
+    await new SearchPanel(workbench).has("the records", (rows) => rows.length === 3);
+    assert.equal(await page.evaluate("document.activeElement.tagName"), "IFRAME");
+  });
+
+  it("gives a record a short menu, without Open Schema for plain JSON", async () => {
+    const { frame } = new SearchPanel(workbench);
+    const entries = frame.getByRole("menuitem");
+    await frame.getByRole("gridcell", { name: "b", exact: true }).click({ button: "right" });
+    await entries.first().waitFor();
+    await workbench.picture("record-menu");
+    const top = await entries.allInnerTexts();
+    assert.ok(top.length <= 11, `${top}`);
+    assert.deepEqual(
+      top.filter((label) => label.startsWith("Copy")),
+      ["Copy", "Copy Cell"],
+    );
+    await entries.filter({ hasText: "More Actions" }).click();
+    await entries.filter({ hasText: "Decode As…" }).waitFor();
+    assert.ok(![...top, ...(await entries.allInnerTexts())].includes("Open Schema"));
+    await workbench.page.keyboard.press("Escape");
+  });
+
+  it("sends a draft on Ctrl+Enter, asks again on request, and creates the draft's deleted topic", async () => {
+    await new SearchPanel(workbench).button("Produce…").click();
+    await lens(`Produce to dev › kafka › ${NEW_TOPIC}`).waitFor();
+    await pressSend();
+    await eventually(async () => assert.equal((await readNewValues()).length, 4));
+    await workbench.runCommand("Cluster Observer: Always Ask Before Sending");
+    await pressSend();
+    assert.match(await workbench.dialog("Cancel"), /Write a record/);
+    const admin = tools.client.admin();
+    await admin.connect();
+    await deleteTopic(admin, NEW_TOPIC).finally(() => admin.disconnect());
+    await pressSend();
+    await workbench.dialog("Create");
+    await workbench.dialog("Produce");
+    await eventually(async () => assert.equal((await readNewValues()).length, 1));
   });
 });

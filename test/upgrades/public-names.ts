@@ -10,7 +10,9 @@ export function publicNames(
   { publisher, name, bin, scripts, activationEvents, contributes }: typeof manifest,
   systems: readonly System[],
 ): Record<string, readonly string[]> {
-  const settings = [contributes.configuration].flat().flatMap(({ properties }) => Object.entries<Schema>(properties));
+  const settings = [contributes.configuration]
+    .flat()
+    .flatMap(({ properties }): [string, Schema][] => Object.entries(properties));
   const profile = new Map(settings).get("clusterObserver.profiles")?.items;
   return {
     extension: [`${publisher}.${name}`],

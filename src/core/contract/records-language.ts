@@ -20,6 +20,7 @@ export interface RecordsLanguage {
 
 export interface OutlinedEntry {
   readonly offset: number;
+  readonly length: number;
   /** The number of records that the entry produces. */
   readonly repeat: number;
 }

@@ -156,7 +156,8 @@ class ScriptRun {
     const confirmed = hasUnchecked ? this.confirmed : host.confirmed;
     const isKnown = !isProduction && (confirmed.has(connection) || this.confirmed.has(connection));
     if (isKnown && !destroysKeys) return plan;
-    const covers = !isKnown && !isProduction;
+    // The plan of a script that only reads warns of nothing, so it cannot stand for later writes.
+    const covers = !isKnown && !isProduction && plan.destroys.kind !== "nothing";
     const scope = hasUnchecked ? this.describeLaterUnchecked(connection, lines) : [COVERS_LATER_LINES];
     const shown = covers ? { ...plan, warnings: [...(plan.warnings ?? []), ...scope] } : plan;
     if (!(await host.confirm(target, shown))) return undefined;

@@ -7,3 +7,7 @@ export const OPEN_CONSOLE = "redis.openConsole";
 export const RUN_LINES = "redis.runConsoleLines";
 export const SELECT_TARGET = "redis.selectConsoleTarget";
 export const RUN_LUA_FILE = "redis.runLuaScript";
+export const REPEAT_LUA_FILE = "redis.repeatLuaScript";
+
+/** The context key that says that the active editor has a Lua script for Redis. */
+export const IN_REDIS_SCRIPT = "inRedisScript";

@@ -3,8 +3,9 @@ import { addressOfTarget, register, type Target } from "../command-kit/command";
 import type { EditRunner } from "../edits/edit-runner";
 import { report } from "../notifications";
 import type { Services } from "../services";
-import { CONSOLE_LANGUAGE, OPEN_CONSOLE, RUN_LINES, RUN_LUA_FILE, SELECT_TARGET } from "./console-ids";
+import { CONSOLE_LANGUAGE, OPEN_CONSOLE, REPEAT_LUA_FILE, RUN_LINES, RUN_LUA_FILE, SELECT_TARGET } from "./console-ids";
 import type { Consoles } from "./consoles";
+import { followRedisScripts } from "./script-context";
 
 /** Registers the commands of the console, and loads the rest with the first of them or of its documents. */
 export function registerConsole(context: ExtensionContext, services: Services, editor: EditRunner): Disposable[] {
@@ -19,10 +20,12 @@ export function registerConsole(context: ExtensionContext, services: Services, e
   workspace.textDocuments.forEach(loadFor);
   return [
     workspace.onDidOpenTextDocument(loadFor),
+    ...followRedisScripts(),
     ...register(services, {
       [OPEN_CONSOLE]: async (row?: Target) => (await load()).open(addressOfTarget(row)),
       [RUN_LINES]: async (uri?: Uri) => (await load()).run(uri),
       [RUN_LUA_FILE]: async (uri?: Uri) => (await load()).runLuaFile(uri),
+      [REPEAT_LUA_FILE]: async () => (await load()).repeatLuaFile(),
       [SELECT_TARGET]: async (uri?: Uri, line?: number) => (await load()).selectTarget(uri, line),
     }),
   ];

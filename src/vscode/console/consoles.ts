@@ -40,7 +40,14 @@ import { Responses } from "./responses";
 import { Scripts } from "./scripts";
 
 const SYSTEM = "redis";
-const CONSOLE: EditAction = { id: "console", title: text("Redis Console") };
+const CONSOLE: EditAction = { id: "console", title: text("Redis Console"), sendsDocument: true };
+
+interface LuaRun {
+  readonly target: Address;
+  readonly typed: string;
+  /** False if the user has left the box to select another target. */
+  readonly isAccepted: boolean;
+}
 
 export async function startConsoles(
   context: ExtensionContext,
@@ -61,7 +68,7 @@ export async function startConsoles(
 export class Consoles {
   private readonly confirmed = new WeakMap<TextDocument, WeakSet<Connection>>();
   /** The last run of each Lua file, by its Uri. It is not stored, since arguments may be secrets. */
-  private readonly luaRuns = new Map<string, { readonly target: Address; readonly typed: string }>();
+  private readonly luaRuns = new Map<string, LuaRun>();
 
   constructor(
     private readonly services: Services,
@@ -108,6 +115,20 @@ export class Consoles {
     await this.runLines(document, lines, viewColumn);
   }
 
+  /** Runs the active Lua file with its last target and input. It asks for them the first time. */
+  async repeatLuaFile(): Promise<void> {
+    const document = window.activeTextEditor?.document;
+    if (!document) return;
+    const { observer, language } = this.scripts;
+    const last = this.luaRuns.get(`${document.uri}`);
+    if (last?.isAccepted && observer.connection(last.target) && !findUncheckedBan(observer, last.target)) {
+      const call = language.buildScriptCall(posix.basename(document.uri.path), document.getText(), last.typed);
+      if ("bindings" in call)
+        return this.runLines(document, [{ ...call, number: 1, kind: "unchecked", target: last.target }]);
+    }
+    return this.runLuaFile(document.uri);
+  }
+
   /** Runs the text of a Lua file as the editor has it, even if that is not saved. */
   async runLuaFile(uri: Uri | undefined): Promise<void> {
     const document = uri ? await workspace.openTextDocument(uri) : window.activeTextEditor?.document;
@@ -125,7 +146,7 @@ export class Consoles {
       );
       if (!input) return;
       typed = input.typed;
-      this.luaRuns.set(`${document.uri}`, { target, typed });
+      this.luaRuns.set(`${document.uri}`, { target, typed, isAccepted: input.call !== undefined });
       if (input.call) return this.runLines(document, [{ ...input.call, number: 1, kind: "unchecked", target }]);
       const other = await this.askTarget();
       target = (other && (await this.askDatabase(other, target))) ?? target;

@@ -69,6 +69,7 @@ export class DraftLoader {
       // The button in an editor's title passes its group as the second argument.
       produceFile: async (uri?: Uri, entry?: unknown) =>
         (await this.loadRecordsFiles()).produce(uri, typeof entry === "number" ? entry : undefined),
+      produceEntry: async () => (await this.loadRecordsFiles()).produceAtCursor(),
       selectFileConnection: async (uri?: Uri) => (await this.loadRecordsFiles()).selectConnection(uri),
     };
   }

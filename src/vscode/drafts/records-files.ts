@@ -30,7 +30,7 @@ import { registerRecordCompletion } from "./record-completion";
 import type { RecordsSystem } from "./records-system";
 
 const SELECTOR = { pattern: `**/*${RECORDS_FILE_ENDING}` };
-const PRODUCING: EditAction = { id: "produceFile", title: text("Produce") };
+const PRODUCING: EditAction = { id: "produceFile", title: text("Produce"), sendsDocument: true };
 
 /** The editor tabs of records files. Opening or saving one contacts no server, and only `produce` writes to one. */
 export class RecordsFiles implements Disposable {
@@ -91,6 +91,21 @@ export class RecordsFiles implements Disposable {
     } finally {
       this.producing.delete(document);
     }
+  }
+
+  /** Sends the entry that has the cursor, or else the one in the cursor's line, or the file's only one. */
+  async produceAtCursor(): Promise<void> {
+    if (!window.activeTextEditor) return;
+    const { document, selection } = window.activeTextEditor;
+    const ranges = (this.records.language.outline(document.getText()) ?? []).map(
+      ({ offset, length }) => new Range(document.positionAt(offset), document.positionAt(offset + length)),
+    );
+    if (ranges.length === 1) return this.produce(document.uri, 0);
+    for (const near of [new Range(selection.active, selection.active), document.lineAt(selection.active).range]) {
+      const [entry, other] = ranges.filter((range) => range.intersection(near));
+      if (entry && !other) return this.produce(document.uri, ranges.indexOf(entry));
+    }
+    confirmDone(l10n.t("Put the cursor into the entry that you want to produce."));
   }
 
   async selectConnection(uri?: Uri): Promise<void> {

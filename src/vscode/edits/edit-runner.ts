@@ -1,9 +1,13 @@
 import { EventEmitter, l10n, window, workspace } from "vscode";
-import { type Address, formatAddress } from "../../core/address";
+import { type Address, formatAddress, root } from "../../core/address";
 import { noteConnection } from "../../core/address-mapping";
 import type { Answers, AppliedEdit, Edit, EditOutcome, EditPlan, EditSource, PlanUndo } from "../../core/contract/edit";
 import type { Connection } from "../../core/contract/system";
+import { cancelled } from "../../core/deadline";
 import { isRoutine, layOutPlan } from "../../core/edits/edit-plan";
+import { CREATE_TOPIC, findMissingTopic } from "../../core/edits/missing-topic";
+import { hasOwnWarning } from "../../core/edits/routine";
+import { isFailure } from "../../core/failure";
 import { inEnglish, type Text, text, verbatim } from "../../core/text";
 import { inSense } from "../../core/wording/in-sense";
 import { type Answer, askAll, askInList } from "../../observer/edits/ask";
@@ -29,10 +33,12 @@ import { openDocument, toUri } from "../uris";
 import { allowEditing, ensureEditable } from "./allow-editing";
 import { findRemaining, offerOtherUser } from "./change-user";
 import { confirmEdit } from "./confirm";
+import { asFirstStep } from "./first-step";
 import { withInputList } from "./input-list";
 import { offerWait } from "./offer-wait";
 import type { Reports } from "./reports";
 import type { RunningEdits } from "./running-edits";
+import type { SkippedQuestions } from "./skipped-questions";
 import { withSteps, withStepsIfSlow } from "./step-progress";
 import type { UndoCopies } from "./undo-copies";
 import { WindowAsker } from "./window-asker";
@@ -40,10 +46,15 @@ import { WindowAsker } from "./window-asker";
 const MAX_KEPT_FORMS = 10;
 
 /** Names a change in the log and in notifications. */
-export interface EditAction extends Pick<Edit, "id" | "title" | "reads"> {
+export interface EditAction extends Pick<Edit, "id" | "title" | "reads" | "opens"> {
   /** Where a copy comes from. The confirmation then names both ends. */
   readonly source?: string;
+  /** True if it sends the text of an editor, as an edit with a draft does. */
+  readonly sendsDocument?: boolean;
 }
+
+/** Such edits are repeated many times while a program is developed. */
+const isSending = ({ opens, sendsDocument = false }: EditAction): boolean => sendsDocument || opens === "draft";
 
 /** How an edit is confirmed and shown. */
 interface EditStyle {
@@ -75,6 +86,7 @@ export class EditRunner {
     private readonly reports: Reports,
     private readonly running: RunningEdits,
     private readonly copies: UndoCopies,
+    private readonly skipped: SkippedQuestions,
     private readonly findView: (address: Address) => ClusterView | undefined,
     private readonly openDraft: (edit: Edit, target: Address) => Promise<void>,
     private readonly showPeek: (queue: Address) => Promise<void>,
@@ -143,7 +155,12 @@ export class EditRunner {
   }
 
   private mustConfirm(at: Address, plan: EditPlan): boolean {
-    return this.services.profiles.byId(at.profile)?.production !== false || !isRoutine(plan);
+    return this.isProduction(at) || !isRoutine(plan);
+  }
+
+  /** A profile that is gone counts as production. */
+  private isProduction(at: Address): boolean {
+    return this.services.profiles.byId(at.profile)?.production !== false;
   }
 
   private async applyQuietly(
@@ -214,7 +231,7 @@ export class EditRunner {
     const choose: EditStyle["choose"] = async (offered, isFirst) =>
       isConfirmed && isFirst && !this.mustConfirm(first, offered.plan)
         ? offered.plan
-        : this.choose(edit, first, offered, hasOptions ? options : undefined);
+        : this.chooseOrSkip(edit, first, offered, isFirst, hasOptions ? options : undefined);
     let answers: Answers | undefined;
     const repeat = async () => {
       if (await this.runForm(edit, await findRemaining(observer, targets), answers ?? given, ownSource)) kept.clear();
@@ -289,7 +306,7 @@ export class EditRunner {
     offer?: (plan: EditPlan) => Action | undefined,
   ): Promise<EditOutcome | undefined> {
     const outcome = await this.apply(edit, at, planner, {
-      choose: (offered) => this.choose(edit, at, offered, offer?.(offered.plan)),
+      choose: (offered, isFirst) => this.chooseOrSkip(edit, at, offered, isFirst, offer?.(offered.plan)),
     });
     if (!outcome) return undefined;
     const remedy = offerOtherUser(this.services.observer, at, outcome.failed, () => this.runPlan(edit, at, planner));
@@ -311,6 +328,23 @@ export class EditRunner {
     return connection ? guardPlan(observer, at, connection, plan) : plan;
   }
 
+  /** Offers to create the topic that a failure reports as missing. It rejects unless the topic was created. */
+  private async createMissingTopic(at: Address, error: unknown): Promise<void> {
+    const name = isFailure(error) ? findMissingTopic(error.what, error.why) : undefined;
+    const system = findSystem(this.services.observer.connection(at)?.system ?? "");
+    const creation = system?.edits?.find(({ id }) => id === CREATE_TOPIC);
+    if (name === undefined || !creation) throw error;
+    const source = await this.services.observer.withEdits(at, new AbortController().signal, async (edits) => edits);
+    const created = await this.runForm(
+      creation,
+      [root(at.profile, at.connection)],
+      { name },
+      asFirstStep(source),
+      false,
+    );
+    if (!created) throw cancelled(creation.title);
+  }
+
   /**
    * Plans, asks and applies. If another server responds, or the copy for Undo cannot be written, it plans and asks again.
    * @returns undefined if the plan was not confirmed
@@ -321,7 +355,12 @@ export class EditRunner {
     planner: Planner,
     { choose, showSteps, size }: EditStyle,
   ): Promise<AppliedEdit | undefined> {
-    const makePlan = () => this.plan(edit, at, planner);
+    const makePlan = (): Promise<EditPlan> =>
+      this.plan(edit, at, planner).catch(async (error: unknown) => {
+        if (!isSending(edit)) throw error;
+        await this.createMissingTopic(at, error);
+        return makePlan();
+      });
     let plan = await makePlan();
     for (let isFirst = true; ; isFirst = false) {
       const chosen = await choose(await this.copies.offer(at, plan, size), isFirst);
@@ -347,7 +386,8 @@ export class EditRunner {
     const { done, failed, left, lastCopy } = outcome;
     const figures = `${done.length} done, ${failed.length} failed, ${left.length} left`;
     this.services.log.info(`${at.profile}/${at.connection}: ${edit.id}: ${figures}`);
-    this.refreshViews(outcome);
+    // Revealing a row would take the focus from the editor, where the next Ctrl+Enter is pressed.
+    this.refreshViews(isSending(edit) ? { ...outcome, reveal: undefined } : outcome);
     if (outcome.open) await openDocument(toUri(outcome.open), { preview: false });
     if (outcome.peeked) await this.showPeek(outcome.peeked);
     if (lastCopy)
@@ -382,7 +422,35 @@ export class EditRunner {
   }
 
   async confirm(edit: EditAction, at: Address, plan: EditPlan): Promise<boolean> {
-    return (await this.choose(edit, at, { plan })) !== undefined;
+    return (await this.chooseOrSkip(edit, at, { plan }, true)) !== undefined;
+  }
+
+  /**
+   * Like `choose`, but the user can turn off the routine question before a document is sent.
+   * @param isFirst false after `planAgain`
+   */
+  private async chooseOrSkip(
+    edit: EditAction,
+    at: Address,
+    offered: OfferedEdit,
+    isFirst: boolean,
+    other?: Action,
+  ): Promise<EditPlan | undefined> {
+    const { plan } = offered;
+    const system = this.services.observer.connection(at)?.system;
+    const maySkip = isFirst && isSending(edit) && !this.isProduction(at) && !hasOwnWarning(plan);
+    if (!maySkip || !system) return this.choose(edit, at, offered, other);
+    if (this.skipped.has(system)) return plan;
+    let isSkipped = false;
+    const stopAsking = {
+      title: l10n.t("Always {0} in This Workspace", localize(plan.button)),
+      run: async () => {
+        await this.skipped.add(system);
+        isSkipped = true;
+      },
+    };
+    const chosen = await this.choose(edit, at, offered, other ?? stopAsking);
+    return isSkipped ? plan : chosen;
   }
 
   /** Asks for confirmation, unless the edit only reads. Resolves with the plan of the button that was pressed. */

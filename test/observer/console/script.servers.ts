@@ -4,6 +4,9 @@ import assert from "node:assert/strict";
 import type { Redis } from "ioredis";
 import { formatAddress, root } from "../../../src/core/address";
 import type { ConsoleLanguage } from "../../../src/core/contract/console";
+import type { EditPlan } from "../../../src/core/contract/edit";
+import { planLines } from "../../../src/core/edits/edit-plan";
+import { hasOwnWarning } from "../../../src/core/edits/routine";
 import { inEnglish } from "../../../src/core/text";
 import { runScript } from "../../../src/observer/console/run-script";
 import { parseScript } from "../../../src/observer/console/script";
@@ -55,18 +58,18 @@ describe("the script of a console", () => {
     { confirms = true, confirmed = new WeakSet(), signal = new AbortController().signal } = {},
   ) {
     const transcript = new Transcript(inEnglish, (target) => `db${target.path}`);
-    let plans = 0;
+    const asked: EditPlan[] = [];
     await runScript(observer, parseScript(observer, language, lines.join("\n")), {
       show: (step) => transcript.add(step),
       read: (task) => task(() => {}, signal),
       confirmed,
-      async confirm() {
-        plans++;
+      async confirm(_target, plan) {
+        asked.push(plan);
         return confirms;
       },
       apply: (_target, plan) => plan.apply(() => {}, signal),
     });
-    return { text: transcript.text, links: transcript.links, plans, transcript };
+    return { text: transcript.text, links: transcript.links, plans: asked.length, asked, transcript };
   }
 
   it("gives a line the nearest target and SELECT above it, with any line ends", () => {
@@ -88,6 +91,27 @@ describe("the script of a console", () => {
     assert.equal((await run(lines, { confirmed, confirms: false })).plans, 1);
     assert.equal(await client.get("n"), "3");
     assert.equal((await run([...lines, "DEL n"], { confirmed })).plans, 2);
+  });
+
+  it("warns of no loss before a script that only reads, and still asks before a later one that writes", async () => {
+    const { asked } = await run([DEV, `EVAL "return redis.call('PTTL', KEYS[1])" 1 n`, "PING", INCREMENT]);
+    const warns = asked.map((plan) => /lost|undone/.test(planLines(plan).map(inEnglish).join()));
+    assert.deepEqual(warns, [false, true]);
+  });
+
+  it("has a routine plan for a script, but not for a flush, a known loss or an unknown command", async () => {
+    await client.set("n", 1);
+    const warns = async (...lines: string[]) =>
+      (await run([DEV, ...lines], { confirms: false })).asked.map(hasOwnWarning);
+    assert.deepEqual(await warns(INCREMENT), [false]);
+    for (const lines of [
+      [`EVAL "redis.call('flushdb')" 0`],
+      [INCREMENT, "DEL n"],
+      ["SUBSTR n 0 0"],
+      [INCREMENT, "PING", "SUBSTR n 0 0"],
+      ["INCR n"],
+    ])
+      assert.deepEqual(await warns(...lines), [true], `${lines}`);
   });
 
   it("runs no line of a selection with a script or an unknown command in a read-only or production profile", async () => {

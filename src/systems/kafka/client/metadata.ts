@@ -1,5 +1,6 @@
 import { getOrCreate } from "../../../core/collections/group-by";
 import { pause } from "../../../core/deadline";
+import { withMissingTopic } from "../../../core/edits/missing-topic";
 import { Failure, hasCode, orFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { compareNames } from "../../kit/paging";
@@ -195,7 +196,7 @@ export async function needTopic(cluster: Cluster, name: string): Promise<Topic> 
   if (topic) return topic;
   throw new Failure({
     code: "notFound",
-    what: text("There is no topic {0}.", name),
+    what: withMissingTopic(text("There is no topic {0}.", name), name),
     fix: text("Check the name. Browsing never creates a topic."),
   });
 }

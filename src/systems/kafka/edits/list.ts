@@ -1,10 +1,11 @@
 import type { Edit } from "../../../core/contract/edit";
+import { CREATE_TOPIC } from "../../../core/edits/missing-topic";
 import { text } from "../../../core/text";
 
 const ON_CONNECTOR = { on: ["kafka.connector"], asksNode: true, group: "change" } as const;
 
 export const EDITS_OF_KAFKA: readonly Edit[] = [
-  { id: "createTopic", title: text("New Topic…"), on: ["kafka.topics", "connection"], group: "create" },
+  { id: CREATE_TOPIC, title: text("New Topic…"), on: ["kafka.topics", "connection"], group: "create" },
   {
     id: "produceInEditor",
     title: text("Produce Record…"),

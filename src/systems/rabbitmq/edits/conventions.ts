@@ -3,6 +3,7 @@
 import { isReadable, utf8 } from "../../../core/bytes";
 import { BoundedMap } from "../../../core/collections/bounded-map";
 import type { Peek } from "../../../core/contract/queues";
+import { asRoutine } from "../../../core/edits/routine";
 import { isValidJson } from "../../../core/json/json-layout";
 import { type Text, text } from "../../../core/text";
 import type { Pair } from "../../kit/pairs";
@@ -101,5 +102,5 @@ function listContradictions(message: MessageContent): readonly Text[] {
 /** Without peeked messages, the queue's convention is unknown. */
 export function contentTypeNotes(message: MessageContent, peeked: readonly MessageContent[]): readonly Text[] {
   if (peeked.length || findProperty(message, "content_type") !== undefined) return [];
-  return [text("It has no content_type, by which some consumers choose their decoder.")];
+  return [asRoutine(text("It has no content_type, by which some consumers choose their decoder."))];
 }

@@ -1,5 +1,6 @@
 import type { Address } from "../../../core/address";
 import type { EditInput } from "../../../core/contract/edit";
+import { asRoutine } from "../../../core/edits/routine";
 import { Failure } from "../../../core/failure";
 import { duration, plural, text } from "../../../core/text";
 import { abbreviateNames } from "../../../core/wording/abbreviate-names";
@@ -128,16 +129,16 @@ export async function planPublish(
     warnings: [
       ...(expiration === undefined
         ? delayNotes(queues)
-        : [text("The message expires after {0}.", duration(Number(expiration)))]),
-      ...(is === "queue" ? [] : [text("Routing key: {0}.", key || '""')]),
+        : [asRoutine(text("The message expires after {0}.", duration(Number(expiration))))]),
+      ...(is === "queue" ? [] : [asRoutine(text("Routing key: {0}.", key || '""'))]),
       ...(is === "exchange" && queues.length && destroys.kind === "nothing"
-        ? [text("It reaches {0}.", abbreviateNames(queues.map((queue) => queue.shownName)))]
+        ? [asRoutine(text("It reaches {0}.", abbreviateNames(queues.map((queue) => queue.shownName))))]
         : []),
       ...(headers.length && headers.every(({ value }) => typeof value === "string")
-        ? [plural(headers.length, "Sends 1 header as a string.", "Sends {0} headers as strings.")]
+        ? [asRoutine(plural(headers.length, "Sends 1 header as a string.", "Sends {0} headers as strings."))]
         : []),
       ...contentTypeNotes(message, peeked),
-      ...(isKept ? [] : [text("It does not survive a server restart: its delivery_mode is not 2.")]),
+      ...(isKept ? [] : [asRoutine(text("It does not survive a server restart: its delivery_mode is not 2."))]),
     ],
     detail: [],
     button: text("Publish"),

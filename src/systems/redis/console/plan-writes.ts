@@ -1,7 +1,8 @@
 import { type Address, child } from "../../../core/address";
 import type { ConsoleLine, ConsolePlan } from "../../../core/contract/console";
 import type { EditPlan } from "../../../core/contract/edit";
-import { knownLoss, unknownLoss } from "../../../core/edits/edit-plan";
+import { knownLoss, NO_LOSS, unknownLoss } from "../../../core/edits/edit-plan";
+import { asRoutine } from "../../../core/edits/routine";
 import { noUndo } from "../../../core/edits/undo";
 import { Failure } from "../../../core/failure";
 import { count, inEnglish, joinSentences, plural, text } from "../../../core/text";
@@ -21,6 +22,7 @@ import { CommandLookup } from "./command-lookup";
 import type { ConsoleConnection } from "./connection";
 import { findLosses, type KeyLoss } from "./key-losses";
 import { parseLine } from "./parse-line";
+import { isReadOnlyScript, mayFlush } from "./script-effect";
 import { ScriptStopper, STOP_TIMEOUT_MS } from "./script-stopper";
 import { isScript, type LineCall, sendWrites, type WriteTarget } from "./send-writes";
 import { checkSize } from "./size-check";
@@ -32,9 +34,11 @@ const MAX_NAMED_LOSSES = 5;
 /** Above this number of keys, the whole database is refreshed. */
 const MAX_REFRESHED_KEYS = 1_000;
 
+const NO_UNDO = noUndo(text("The console sends your lines as they are, and keeps no copy."));
+const SCRIPT_FLUSHES = text("The script names FLUSHDB or FLUSHALL, which delete all keys.");
 const PARTS_ONLY = text("No whole key is deleted or overwritten. Parts of keys may be.");
-const SCRIPT_BLOCKS = text(
-  "A script blocks all other clients while it runs, and cannot be stopped after its first write.",
+const SCRIPT_BLOCKS = asRoutine(
+  text("A script blocks all other clients while it runs, and cannot be stopped after its first write."),
 );
 
 export interface WriteConsole extends WriteTarget {
@@ -58,12 +62,16 @@ export async function planWrites(
     calls = await lookUpUnchecked(target, lines.map(parseCall), signal);
     const losses = await inspect(target, calls, signal);
     const unknown = calls.filter(({ call }) => call.spec.use === "write" && !call.fits);
-    destroysKeys = losses.length > 0 || unknown.length > 0;
+    const flushes = calls.some(({ call }) => mayFlush(call));
+    destroysKeys = losses.length > 0 || unknown.length > 0 || flushes;
+    const writing = calls.filter(({ call }) => !isReadOnlyScript(call));
+    const effects = writing.length
+      ? { undo: NO_UNDO, ...describeLosses(losses, unknown, writing.filter(isUnchecked)) }
+      : { destroys: NO_LOSS };
     return {
       question: plural(lines.length, "Run 1 command in {1}?", "Run {0} commands in {1}?", `db${target.db}`),
-      undo: noUndo(text("The console sends your lines as they are, and keeps no copy.")),
-      ...describeLosses(losses, unknown, calls.filter(isUnchecked)),
-      sideEffects: calls.some(isScript) ? [SCRIPT_BLOCKS] : [],
+      ...effects,
+      sideEffects: [...(flushes ? [SCRIPT_FLUSHES] : []), ...(calls.some(isScript) ? [SCRIPT_BLOCKS] : [])],
       writes: lines.map((line) => ({
         label: line.label ? text("Command") : text("Line {0}", `${line.number}`),
         text: line.label ?? line.text.trim(),
@@ -153,8 +161,10 @@ function describeLosses(
   if (unchecked.length) {
     const names = [...new Set([...unchecked, ...unknown].map(({ call }) => call.name))].join(", ");
     const what = text("The console cannot tell what {0} will do.", names);
+    const isUsual = named.length + unknown.length === 0 && unchecked.every(isScript);
+    const loss = isUsual ? asRoutine(what) : [...named, what].reduce(joinSentences);
     return {
-      destroys: unknownLoss([...named, what].reduce(joinSentences), text("Any key may be changed or deleted.")),
+      destroys: unknownLoss(loss, text("Any key may be changed or deleted.")),
       review,
     };
   }

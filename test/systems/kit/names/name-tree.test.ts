@@ -90,11 +90,11 @@ describe("a tree of names", () => {
     await assert.rejects(tree(undefined, ["b"]).find(child(TOP, "b"), NEVER), { code: "refused" });
   });
 
-  it("suggests names that contain what was typed, after those that begin with it", async () => {
-    const labels = (await tree().suggest("goToKey", "user", NEVER)).map(({ label }) => label);
-    assert.match(labels[0] ?? "", /^user/);
-    assert.deepEqual(labels.slice(-2), ["app:user:1", "app:user:2"]);
-    assert.deepEqual(labels, [...new Set(labels)]);
+  it("suggests names that contain what was typed, each once, but not for a pattern", async () => {
+    const suggest = async (typed: string) => (await tree().suggest("goToKey", typed, NEVER)).map(({ label }) => label);
+    assert.deepEqual(await suggest("User"), ["app:user:1", "app:user:2"]);
+    assert.deepEqual(await suggest("app:x"), ["app:x"]);
+    assert.deepEqual(await suggest("user*"), []);
   });
 
   it("suggests names that begin with what was typed, and tells about a namespace", async () => {

@@ -1,6 +1,7 @@
 import { type Address, child } from "../../../../core/address";
 import { isReadable, shown, utf8 } from "../../../../core/bytes";
 import type { InputProblem, ValuePreview } from "../../../../core/contract/edit";
+import { asRoutine } from "../../../../core/edits/routine";
 import { Failure, nothingAt } from "../../../../core/failure";
 import { plural, type Text, text } from "../../../../core/text";
 import { problemText } from "../../../../decoders/decoding-text";
@@ -161,7 +162,7 @@ async function planPart(
   const sample = source.sample ?? [];
   const framing = detectFraming(sample.map((record) => record[role]));
   if (schema) {
-    const detail = [text("{0} is encoded with schema {1}.", part.label, nameSchema(schema))];
+    const detail = [asRoutine(text("{0} is encoded with schema {1}.", part.label, nameSchema(schema)))];
     return { ...part, isEncoded: namedSchema(bytes, valueSource) !== undefined, detail };
   }
   // The document names its format, so a difference from the topic's is a warning and not an error.

@@ -1,3 +1,4 @@
+import { asRoutine } from "../../../../core/edits/routine";
 import { joinSentences, type Text, text } from "../../../../core/text";
 import { JAVA_PARTITIONER, murmur2, PARTITIONERS, type Partitioner } from "../../records/partitioner";
 import type { SampledRecord } from "./topic-sample";
@@ -66,12 +67,13 @@ function inferPartitioner(partitions: number, sample: readonly SampledRecord[]) 
     return explained.length > 0 && explained.length >= byKey.size * MIN_SHARE;
   });
   const [chosen = JAVA_PARTITIONER] = matching;
-  const observed = text("Partitioner: {0}, which matches the newest records.", chosen.name);
+  const observed = asRoutine(text("Partitioner: {0}, which matches the newest records.", chosen.name));
   const assumed = text(
     "Partitioner: {0}. If the topic's producers use another one, a key ends up in two partitions.",
     chosen.name,
   );
-  return { byKey, matching, chosen, observed, assumed };
+  const isContradicted = byKey.size > 0 && matching.length === 0;
+  return { byKey, matching, chosen, observed, assumed: isContradicted ? assumed : asRoutine(assumed) };
 }
 
 const hashKey = (key: Uint8Array): number => murmur2(key) >>> 0;

@@ -1,5 +1,6 @@
 import { isReadable } from "../../../../core/bytes";
 import type { EditInput, ValuePreview } from "../../../../core/contract/edit";
+import { asRoutine } from "../../../../core/edits/routine";
 import { Failure } from "../../../../core/failure";
 import { size, type Text, text } from "../../../../core/text";
 import { type EditDraft, invalid, readContentAnswer, typed, unusable } from "../../../kit/edits";
@@ -121,7 +122,7 @@ export async function recordPlan(
     warnings: [
       ...(why && isGuessed ? [why] : []),
       ...(value ? value.detail : [!key ? NOTHING_AT_ALL : compacted === false ? NOT_COMPACTED : TOMBSTONE]),
-      ...(key ? key.detail : [areKeyed(sample) ? UNLIKE_KEYED : text("It has no key.")]),
+      ...(key ? key.detail : [areKeyed(sample) ? UNLIKE_KEYED : asRoutine(text("It has no key."))]),
       ...(sample ? [] : [text("The encoding of the newest records there could not be determined.")]),
     ],
     detail: why && !isGuessed ? [why] : [],

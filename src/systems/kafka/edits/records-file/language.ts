@@ -14,7 +14,11 @@ export const recordsLanguage: RecordsLanguage = {
     if (!entries) return findField(root, "topic") || isDraft(root) ? [] : undefined;
     return entries.map((entry) => {
       const repeat = findField(entry, "repeat")?.value;
-      return { offset: entry.offset, repeat: Number.isSafeInteger(repeat) && repeat > 0 ? repeat : 1 };
+      return {
+        offset: entry.offset,
+        length: entry.length,
+        repeat: Number.isSafeInteger(repeat) && repeat > 0 ? repeat : 1,
+      };
     });
   },
   check(content) {

@@ -4,6 +4,7 @@ import { isUtf8 } from "node:buffer";
 import type { RegisteredSchema } from "../../../../core/contract/decoding";
 import type { ImportInput } from "../../../../core/contract/transfer";
 import { TimeSlice } from "../../../../core/deadline";
+import { asRoutine } from "../../../../core/edits/routine";
 import { isFailure } from "../../../../core/failure";
 import { joinSentences, type Text, text } from "../../../../core/text";
 import { nameList } from "../../../../decoders/encode/input-values";
@@ -148,5 +149,5 @@ function describeRedirection(entries: readonly RecordEntry[], target: string | u
 
 function describeSchemas(schemas: ReadonlySet<RegisteredSchema>): readonly Text[] {
   const names = new Set([...schemas].map(nameSchema));
-  return names.size ? [text("Encoded with schema {0}.", nameList(names))] : [];
+  return names.size ? [asRoutine(text("Encoded with schema {0}.", nameList(names)))] : [];
 }

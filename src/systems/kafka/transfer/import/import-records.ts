@@ -2,6 +2,7 @@ import { crc32 } from "node:zlib";
 import type { Address } from "../../../../core/address";
 import type { EditPlan, EditStep, ValuePreview } from "../../../../core/contract/edit";
 import type { ImportInput, ImportOptions } from "../../../../core/contract/transfer";
+import { asRoutine } from "../../../../core/edits/routine";
 import { count, plural, type Text, text, verbatim } from "../../../../core/text";
 import { portion } from "../../../../core/wording/quantity";
 import { type CheckedDraft, type DraftOutcome, invalid, Meter, reviewList } from "../../../kit/edits";
@@ -125,11 +126,16 @@ function buildDraft(plan: PlannedImport): CheckedDraft<KafkaEditContext> {
   };
 }
 
+/** More records than these are always confirmed, since a slip in `repeat` cannot be undone. */
+const MAX_ROUTINE_RECORDS = 1_000;
+
 function* describeWrites({ router, file }: PlannedImport): Generator<Text> {
   const { sendAgain, newTimestamps } = router.options;
-  for (const [name, { lanes }] of router.destinations)
-    if (countUnsent(lanes))
-      yield plural(countUnsent(lanes), "Sends 1 record to {1}.", "Sends {0} records to {1}.", name);
+  const areFew = countUnsent(router.lanes) <= MAX_ROUTINE_RECORDS;
+  for (const [name, { lanes }] of router.destinations) {
+    const line = plural(countUnsent(lanes), "Sends 1 record to {1}.", "Sends {0} records to {1}.", name);
+    if (countUnsent(lanes)) yield areFew ? asRoutine(line) : line;
+  }
   const passed = router.lanes.reduce((sum, lane) => sum + lane.passed, 0);
   if (passed) yield plural(passed, "Skips 1 record that was sent before.", "Skips {0} records that were sent before.");
   if (sendAgain?.returnsAs === "firstAttempt") yield text("Retry and error headers are removed.");
@@ -137,7 +143,9 @@ function* describeWrites({ router, file }: PlannedImport): Generator<Text> {
     yield newTimestamps
       ? text("The copies get new offsets and timestamps, and belong to no transaction.")
       : text("The copies get new offsets, and belong to no transaction.");
-  yield text("Records are appended even if equal ones exist. Every consumer group receives them as new ones.");
+  yield asRoutine(
+    text("Records are appended even if equal ones exist. Every consumer group receives them as new ones."),
+  );
 }
 
 const FOLLOWS_UNCONFIRMED = text(

@@ -1,4 +1,5 @@
 import type { ValuePreview } from "../../../../core/contract/edit";
+import { asRoutine, inheritRoutine } from "../../../../core/edits/routine";
 import { isFailure, orFailure } from "../../../../core/failure";
 import { SPRING_ATTEMPT_HEADER } from "../../../../core/frameworks/spring-kafka";
 import { advise, duration, joinSentences, plural, size, type Text, text } from "../../../../core/text";
@@ -127,7 +128,7 @@ export class TopicCheck {
           SPRING_ATTEMPT_HEADER,
         ),
       );
-    return warnings.map((warning) => text("{0}: {1}", this.name, warning));
+    return warnings.map((warning) => inheritRoutine(text("{0}: {1}", this.name, warning), warning));
   }
 
   /** The first record. If its own topic's rule cannot read it, it is shown as bytes. */
@@ -243,10 +244,13 @@ export class TopicCheck {
     if (lanes.length === 1) return;
     if (this.isRepartitioned && !this.router.options.sendAgain)
       yield text("Partitions are not kept, because the source is not known to have {0} as well.", lanes.length);
-    if (placements.has("key") && keyRule.why) yield text("Partitions are chosen by key. {0}", keyRule.why);
+    if (placements.has("key") && keyRule.why)
+      yield inheritRoutine(text("Partitions are chosen by key. {0}", keyRule.why), keyRule.why);
     if (placements.has("together")) yield text("Records without a key that share a partition stay together.");
     if (placements.has("turn"))
-      yield text("Records without a key go to the partitions in turn. To keep their order, import into one partition.");
+      yield asRoutine(
+        text("Records without a key go to the partitions in turn. To keep their order, import into one partition."),
+      );
     const place = keyPlacer(lanes.length, sample);
     const isMisplaced = ({ key, keptPartition, isReturned }: Example) => {
       const usual = key && !isReturned && keptPartition !== undefined && place(key);
