@@ -9,7 +9,7 @@ import { makeScratch, removeScratch } from "../../dev/workbench/cleanup";
 import { TIMEOUT_MS } from "../support/eventually";
 import { Tools } from "../systems/kafka/tools";
 import { ownServer, writer } from "../systems/redis/own-server";
-import { DEFAULT_SIDEBAR, type OpenedWorkbench, openWorkbench } from "../workbench/browser";
+import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
 import { withBroker } from "./broker";
 import { type BenchOptions, runParts } from "./options";
 import { alternate, planRounds, type Sample, type Side } from "./rounds";
@@ -67,7 +67,6 @@ export async function run(options: BenchOptions): Promise<object> {
         { system: "redis", url: redis.url },
       ];
       const settings = {
-        ...DEFAULT_SIDEBAR,
         // A poll would run beside the work that is measured.
         "clusterObserver.liveTrees": "never",
         "clusterObserver.profiles": [{ name: "bench", connections }],

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { CHECKOUT_PLACES } from "../../dev/demo/checkout-workspace";
 import { localProfile } from "../../dev/demo/local-profile";
 import { REPOSITORY } from "../../dev/servers/folders";
-import { DEFAULT_SIDEBAR, type OpenedWorkbench, openWorkbench } from "../workbench/browser";
+import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
 import { CODE_FONT } from "./fonts";
 import { reduceToPalette } from "./palette-png";
 import type { Shop } from "./shop";
@@ -30,7 +30,6 @@ export function openWindow({ servers, workspace }: Shop, vsix: string): Promise<
     scale: 2,
     folder: workspace,
     settings: {
-      ...DEFAULT_SIDEBAR,
       "clusterObserver.profiles": [{ ...local, search }, dev],
       "window.autoDetectColorScheme": false,
       "workbench.colorTheme": "Dark Modern",

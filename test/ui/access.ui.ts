@@ -170,7 +170,6 @@ describe("from observing to editing in the workbench", () => {
 
   it("says of a part, also while one searches it, that it is one", async () => {
     await client.set("log", "a line of the log\n".repeat(100_000));
-    await view.press("Refresh");
     await workbench.openDocument(view, ["shop", `db${DB}`, "log"]);
     const part = /Bytes 1 to 1,048,572 of 1,800,000/;
     const status = async () => (await workbench.statusBar()).join();
@@ -183,7 +182,7 @@ describe("from observing to editing in the workbench", () => {
 
   it("serves the same agent after the reload, until the user stops it", async () => {
     await eventually("the order", readOrder, ({ text }) => text.includes("paid"));
-    const profiles = await workbench.view("Profiles");
+    const profiles = await workbench.view("Cluster Observer");
     assert.match((await profiles.find(["vault"])).description, /agents allowed/);
     await profiles.menu(["vault"], "Allow Agents…");
     await workbench.quickInput.says("Change Masked Fields…");

@@ -7,7 +7,7 @@ import { servers } from "../../dev/servers/shared";
 import { eventually } from "../support/eventually";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
-import { TreeView } from "../workbench/tree-view";
+import { SystemTree } from "../workbench/system-tree";
 
 describe("“Add Connection…” in the workbench", () => {
   const user = `pasted-${process.pid}`;
@@ -50,7 +50,7 @@ describe("“Add Connection…” in the workbench", () => {
     await quickInput.says("Passwords go to secret storage · Ignored options: timeout");
     await workbench.picture("paste");
     await quickInput.accept();
-    await new TreeView(workbench.page, "Redis").find(["local", "db0"]);
+    await new SystemTree(workbench.page, "Redis").find(["local", "db0"]);
     await quickInput.asks("Test Connection: local › redis");
     await quickInput.pick("Done");
     await workbench.picture("pasted");
@@ -125,7 +125,7 @@ describe("“Add Connection…” in the workbench", () => {
     await quickInput.pick("New Profile…");
     await quickInput.asks("Add Profile");
     await quickInput.answer("bare");
-    await new TreeView(page, "Redis").find(["bare"]);
+    await new SystemTree(page, "Redis").find(["bare"]);
     await quickInput.closed();
   });
 

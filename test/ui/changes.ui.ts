@@ -237,7 +237,6 @@ describe("the Changes panel", () => {
   });
 
   it("excludes with one click what another program keeps writing", async () => {
-    await workbench.setUserSetting("clusterObserver.liveTrees", "exceptProduction");
     let sent = 0;
     const other = setInterval(() => void client.set(`ratelimit:${sent++}`, 1, "EX", HOUR), 200);
     try {
@@ -252,7 +251,6 @@ describe("the Changes panel", () => {
       await panel.frame.getByText(`Excluded: redis/${DB}/ratelimit:*.`).waitFor();
     } finally {
       clearInterval(other);
-      await workbench.setUserSetting("clusterObserver.liveTrees", "never");
     }
   });
 

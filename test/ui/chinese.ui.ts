@@ -4,7 +4,6 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { eventually } from "../support/eventually";
 import { packCopy } from "../support/vsix";
 import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
@@ -27,23 +26,24 @@ describe("the packaged extension in Chinese", () => {
   });
 
   it("lists the contents of HDFS, Redis and Kafka", async () => {
-    for (const name of ["HDFS", "Redis", "Kafka"]) {
-      const view = await workbench.view(name);
-      await view.expand("local");
-      await eventually(
-        `a row below the connection to ${name}`,
-        () => view.rows(),
-        (rows) => rows.some(({ level }) => level === 2),
-      );
+    const view = await workbench.view("Cluster Observer");
+    for (const path of [
+      ["HDFS", "user"],
+      ["Redis", "db0"],
+      ["Kafka", "主题"],
+    ]) {
+      await view.expand(...path.slice(0, 1));
+      await view.find(path);
     }
   });
 
-  it("translates the titles of views and the descriptions of rows", async () => {
-    const profiles = await workbench.view("配置");
-    assert.match((await profiles.find(["local"])).description, /\p{Script=Han}/u);
-    const redis = await workbench.view("Redis");
-    await redis.expand("local", "db0");
-    assert.match((await redis.find(["local", "db0"])).description, /\p{Script=Han}/u);
+  it("translates the view's buttons, and the labels and descriptions of rows", async () => {
+    const view = await workbench.view("Cluster Observer");
+    const [overview] = await view.rows();
+    const [button] = await view.buttons();
+    const database = await view.find(["Redis", "db0"]);
+    for (const text of [button, overview?.label, overview?.description, database.description])
+      assert.match(text ?? "", /\p{Script=Han}/u);
     await workbench.picture("sidebar-zh-cn");
   });
 });

@@ -78,8 +78,7 @@ describe("the test of a connection in the workbench", () => {
   });
 
   async function test(name: string): Promise<void> {
-    const view = await workbench.view("Profiles", { alone: true });
-    await view.expand("staging");
+    const view = await workbench.view("Cluster Observer");
     await view.menu(["staging", name], "Test Connection");
     await workbench.quickInput.asks(`Test Connection: staging › ${name}`);
   }
@@ -142,7 +141,7 @@ describe("the test of a connection in the workbench", () => {
   });
 
   it("sets one secret at a time, so that the others are kept", async () => {
-    await (await workbench.view("Profiles")).menu(["staging", "store"], "Set Password…");
+    await (await workbench.view("Cluster Observer")).menu(["staging", "store"], "Set Password…");
     await workbench.quickInput.says("keyStorePassword");
     await workbench.picture("set-password");
     await workbench.quickInput.pick("Password");

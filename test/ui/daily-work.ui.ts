@@ -80,7 +80,7 @@ describe("everyday jobs in the workbench", () => {
     await workbench.openDocument(view, at("counter"));
     await statusSays(/Read \d+ s ago/);
     await client.incrby("counter", 41);
-    await view.press("Refresh");
+    await view.press("Refresh All");
     await workbench.editorText("42");
   });
 
@@ -107,7 +107,7 @@ describe("everyday jobs in the workbench", () => {
     await workbench.page.keyboard.type(" and typed");
     await press("Turn On Live");
     await client.set("note", "changed elsewhere");
-    await view.press("Refresh");
+    await view.press("Refresh All");
     await workbench.openDocument(view, at("counter"));
     await workbench.openDocument(view, at("note"));
     assert.equal(await workbench.editorText("typed"), "stored and typed");
@@ -147,7 +147,6 @@ describe("everyday jobs in the workbench", () => {
 
   it("follows a document that is still loading, and not the one before", async () => {
     await client.set("slow", "first");
-    await view.press("Refresh");
     await view.find(at("slow"));
     const resume = freezeRedis(redis);
     try {

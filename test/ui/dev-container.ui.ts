@@ -29,7 +29,7 @@ describe("the settings of a dev container", () => {
   after(() => workbench?.close());
 
   it("replace no profile of the user's own, and say where theirs come from", async () => {
-    const view = await workbench.view("Profiles");
+    const view = await workbench.view("Cluster Observer");
     await view.find(["theirs"]);
     const described = (await view.allRows())
       .filter(({ level, label }) => level === 1 && !label.startsWith("Overview"))

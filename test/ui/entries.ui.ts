@@ -39,8 +39,6 @@ describe("the page of a collection, in the single tree", () => {
     const connections = [{ system: "redis", url: server.url }];
     const settings = {
       "clusterObserver.profiles": [{ name: "shop", access: "edit", connections }],
-      "clusterObserver.singleTree": true,
-      "clusterObserver.liveTrees": "exceptProduction",
     };
     workbench = await useSharedWindow({ settings, viewport: { width: 1440, height: 900 } });
     panel = new SearchPanel(workbench);
@@ -297,14 +295,11 @@ describe("the page of a collection, in the single tree", () => {
     await hasFact("Searched 3 entries");
   });
 
-  it("has the system's menus in the single tree, and switches back to a view for each system", async () => {
+  it("has the system's menus in the single tree", async () => {
     const entries = await view.entries("shop", "Redis");
     for (const entry of ["Search…", "New Key…", "Lock Status", "Open Console"])
       assert.ok(entries.includes(entry), `${entries}`);
     assert.ok(!entries.some((entry) => /Topic|Open as Table/.test(entry)), `${entries}`);
-    await view.titleMenu("Toggle Single Tree");
-    await view.pane.waitFor({ state: "detached" });
-    await (await workbench.view("Redis")).find(["shop", "db0"]);
   });
 
   async function goTo(key: string): Promise<void> {

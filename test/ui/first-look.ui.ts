@@ -1,7 +1,6 @@
 // @needs redis kafka hdfs @core @window:core
 
 import { FIRST_LOOK } from "../../dev/demo/window";
-import { DEFAULT_SIDEBAR } from "../workbench/browser";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import { localSettings } from "./local-profile";
@@ -12,7 +11,7 @@ describe("the window that npm start opens", () => {
   before(async () => {
     workbench = await useSharedWindow({
       companion: FIRST_LOOK,
-      settings: { ...localSettings(), ...DEFAULT_SIDEBAR },
+      settings: localSettings(),
       viewport: { width: 1440, height: 900 },
     });
   });

@@ -42,8 +42,6 @@ describe("Cluster Health", () => {
   });
 
   const setMaxMemory = (bytes: string) => redisCli(redis, ["CONFIG", "SET", "maxmemory", bytes]);
-  const inTree = (view: string, line: string) =>
-    workbench.page.locator(".pane", { hasText: view }).locator(".monaco-list-row", { hasText: line }).first().waitFor();
   const commands = async () =>
     Number(/total_commands_processed:(\d+)/.exec(await redisCli(redis, ["INFO", "stats"]))?.[1]);
 
@@ -60,15 +58,10 @@ describe("Cluster Health", () => {
   it("shows its health on an expanded connection only if it is bad, and polls only while it is expanded", async () => {
     const view = await workbench.view("Redis");
     await view.expand("mine › cache");
-    const profiles = await workbench.view("Profiles");
-    const inProfiles = () => profiles.find(["mine", "cache"]);
-    await eventually("the first verdict", inProfiles, ({ accessible }) => accessible.endsWith(AVAILABLE));
-    for (const { description } of [await inProfiles(), await view.find(["mine › cache"])])
-      assert.equal(description, new URL(redis.url).host);
+    assert.equal((await view.find(["mine › cache"])).description, new URL(redis.url).host);
     await setMaxMemory("1");
     assert.match(await redisCli(redis, ["SET", "a", "b"]), /^OOM/);
-    await inTree("Redis", FULL);
-    await inTree("Profiles", FULL);
+    await view.pane.locator(".monaco-list-row", { hasText: FULL }).waitFor();
     await workbench.page.locator(".activitybar .badge-content").getByText("1", { exact: true }).waitFor();
     await workbench.picture("health-sidebar");
     await view.collapse("mine › cache");

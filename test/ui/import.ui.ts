@@ -51,7 +51,7 @@ describe("“Import Connections…” in the workbench", () => {
 
   it("selects the local servers that the welcome view's link finds, and connects after the import", async () => {
     const { quickInput } = workbench;
-    const { pane } = await workbench.view("Profiles");
+    const { pane } = await workbench.view("Cluster Observer");
     // The offer moves the link when it appears.
     await workbench.page.getByText(/This project uses .*Redis/).waitFor();
     await new TreeView(workbench.page, "This Project").find(["Connect to This Project"]);
@@ -74,7 +74,7 @@ describe("“Import Connections…” in the workbench", () => {
     // Kafka is not selected: it would get a key file.
     await workbench.notification("Imported into the profile “shop”: redis, mongodb.");
     await eventually("the login", isLoggedIn, Boolean);
-    await new TreeView(workbench.page, "Redis").find(["shop", "db0"]);
+    await (await workbench.view("Redis")).expand("shop", "db0");
     await new TreeView(workbench.page, "This Project").pane.waitFor({ state: "detached" });
     await workbench.picture("imported");
     await workbench.runCommand("Preferences: Open User Settings (JSON)");
@@ -97,7 +97,6 @@ describe("“Import Connections…” in the workbench", () => {
   });
 
   it("is not needed for the first profile: the offer logs in with the file's password", async () => {
-    await workbench.resetViews();
     await workbench.setUserSetting("clusterObserver.profiles", []);
     await eventually("the logout", async () => !(await isLoggedIn()));
     await new TreeView(workbench.page, "This Project").pane.waitFor();
@@ -148,7 +147,7 @@ describe("the sidebar's offer, for a user who has a profile", () => {
       "files.watcherExclude": { "**/compose.yml": true },
     };
     workbench = await useSharedWindow({ settings });
-    profiles = await workbench.view("Profiles");
+    profiles = await workbench.view("Cluster Observer");
     offer = new TreeView(workbench.page, "This Project");
   });
 
@@ -194,13 +193,13 @@ describe("the sidebar's offer, for a user who has a profile", () => {
     await workbench.runCommand("View: Show Explorer");
     await profiles.pane.waitFor({ state: "hidden" });
     await writeCompose(moved);
-    await workbench.view("Profiles");
+    await workbench.view("Cluster Observer");
     await offer.pane.getByText("other settings for Redis. Its profile allows editing.").waitFor();
     assert.equal((await offer.find([`Redis 127.0.0.1:${moved}`])).description, `was 127.0.0.1:${port} · compose.yml`);
     await workbench.picture("offer-update");
     await click("Update and Connect");
     await offer.pane.waitFor({ state: "detached" });
-    await new TreeView(workbench.page, "Redis").find(["shop", "db0"]);
+    await (await workbench.view("Redis")).expand("shop", "db0");
   });
 
   it("returns when the profile is removed, and on request after it was dismissed", async () => {
@@ -239,7 +238,7 @@ describe("a project with files for staging and production", () => {
     mkdirSync(WORKSPACE, { recursive: true });
     for (const [name, one] of Object.entries(ports))
       writeFileSync(join(WORKSPACE, name), `REDIS_URL=redis://127.0.0.1:${one}\n`);
-    workbench = await useSharedWindow({ settings: { "clusterObserver.singleTree": true } });
+    workbench = await useSharedWindow();
     await workbench.showContainer();
     offer = new TreeView(workbench.page, "This Project");
   });
@@ -267,11 +266,7 @@ describe("a project with files for staging and production", () => {
   });
 
   it("gives a checked one a profile of its name", async () => {
-    // A view that returns first shows its old rows, which lose a click. Another port tells the new rows from them.
-    closedPort = await freePort();
-    writeFileSync(join(WORKSPACE, ".env.production"), `REDIS_URL=redis://127.0.0.1:${closedPort}\n`);
     await workbench.runCommand("Cluster Observer: Find Project's Servers");
-    await offer.pane.getByText(`127.0.0.1:${closedPort}`).waitFor();
     await (await findBox()).click();
     await offer.pane.locator(".monaco-checkbox.checked").waitFor();
     assert.equal(contacts, 0);

@@ -255,7 +255,7 @@ describe("consumer lag in the workbench", () => {
     await workbench.page.getByRole("tab", { name: /^Topics: local/ }).waitFor();
     try {
       await tools.createTopics(keep(short, "900000"), { ...keep(endless, "-1"), numPartitions: 12 });
-      await view.press("Refresh");
+      await view.press("Refresh All");
       await table.has("the new topics", (rows) => rows.some(([name]) => name === endless));
       await workbench.picture("topics-table");
       await sortBy("Partitions");

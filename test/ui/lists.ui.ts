@@ -117,15 +117,15 @@ describe("lists", () => {
   });
 
   /** Selects `app:user:1`, and moves only the focus to `app:user:2`. */
-  async function focusSecondUser(tree: TreeView): Promise<void> {
-    await (await tree.row("user:", "1")).locator(".monaco-icon-label").click();
+  async function focusSecondUser(): Promise<void> {
+    await (await view.row("user:", "1")).locator(".monaco-icon-label").click();
     await workbench.editorText("Ada");
     await workbench.page.keyboard.press("ArrowDown");
   }
 
   it("copy the name of the focused row with Ctrl+C, but leave the keys to the find box", async () => {
     const { keyboard } = workbench.page;
-    await focusSecondUser(view);
+    await focusSecondUser();
     await keyboard.press("ControlOrMeta+C");
     await workbench.clipboard("app:user:2");
     await keyboard.press("F3");
@@ -138,7 +138,7 @@ describe("lists", () => {
 
   it("ignore the keys after Escape has unmarked the row", async () => {
     const { keyboard } = workbench.page;
-    await focusSecondUser(view);
+    await focusSecondUser();
     await workbench.page.evaluate('navigator.clipboard.writeText("untouched")');
     await keyboard.press("Escape");
     await view.pane.locator(".monaco-list-row.focused").waitFor({ state: "hidden" });
@@ -150,7 +150,7 @@ describe("lists", () => {
   });
 
   it("offer to allow editing on F2, and then rename the focused row", async () => {
-    await focusSecondUser(view);
+    await focusSecondUser();
     await workbench.page.keyboard.press("F2");
     await workbench.notification("The profile “mine” is read-only.");
     await workbench.picture("lists-read-only");
@@ -168,11 +168,8 @@ describe("lists", () => {
     await view.idle();
   });
 
-  it("delete the focused row with Delete after a confirmation, also in the single tree", async () => {
-    await (await workbench.view("Profiles")).titleMenu("Toggle Single Tree");
-    const tree = await workbench.view("Cluster Observer");
-    await tree.expand("mine", "Redis", LABEL, "app:", "user:");
-    await focusSecondUser(tree);
+  it("delete the focused row with Delete after a confirmation", async () => {
+    await focusSecondUser();
     await workbench.page.keyboard.press(process.platform === "darwin" ? "Meta+Backspace" : "Delete");
     assert.match(await workbench.dialog("Delete"), /app:user:2b/);
     await eventually(
@@ -181,7 +178,7 @@ describe("lists", () => {
       (count) => count === 0,
     );
     assert.equal(await client.get("app:user:1"), "Ada");
-    const focused = () => tree.pane.locator(".monaco-list-row.focused .label-name").allTextContents();
+    const focused = () => view.pane.locator(".monaco-list-row.focused .label-name").allTextContents();
     await eventually("the focus on the next row", focused, (labels) => labels.join() === "3");
   });
 

@@ -41,7 +41,7 @@ describe("trees beside a running program, without Refresh", () => {
       { name: "dev", connections: [cache] },
       { name: "prod", production: true, connections: [cache] },
     ];
-    const settings = { "clusterObserver.profiles": profiles, "clusterObserver.liveTrees": "exceptProduction" };
+    const settings = { "clusterObserver.profiles": profiles };
     workbench = await useSharedWindow({ settings });
   });
 
@@ -60,12 +60,12 @@ describe("trees beside a running program, without Refresh", () => {
     await workbench.openDocument(view, ["dev", "db0", "cart:", "ada"], "cart:ada");
     await redis.multi().del("cart:bob").hset("cart:eve", "tea", 1).set("cart:abe", "3", "EX", 86_400).exec();
     await view.pane.locator(".monaco-decoration-badge", { hasText: "eve" }).waitFor();
-    await shows(view, /^dev.*\ndb0 3 keys\ncart: 3 keys\nabe TTL 24 h.*\nada .*\neve /);
+    await shows(view, /^dev.*\n(.*\n){3}Redis.*\ndb0 3 keys\ncart: 3 keys\nabe TTL 24 h.*\nada .*\neve /);
     await workbench.picture("live-redis");
     await redis.pexpire("cart:abe", 1);
     await shows(
       view,
-      /\ncart: 2 keys\nada .*\neve [\s\S]*\nprod.*\nRead \d+ (s|min) ago · Refresh \ndb0 2 keys\ncart: 2 keys\nada .*\nbob /,
+      /\ncart: 2 keys\nada .*\neve [\s\S]*\nprod.*\n(.*\n){3}Redis.*\nRead \d+ (s|min) ago · Refresh \ndb0 2 keys\ncart: 2 keys\nada .*\nbob /,
     );
     await view.pane.locator(".monaco-list-row.selected", { hasText: "ada" }).waitFor();
     await workbench.picture("live-production");
@@ -74,7 +74,10 @@ describe("trees beside a running program, without Refresh", () => {
   it("expands the same rows after a restart, except in production", async () => {
     await workbench.runCommand("View: Close All Editors");
     await workbench.restartExtension();
-    await shows(await workbench.view("Redis"), /^dev.*\ndb0 .*\ncart: .*\nada [\s\S]*\nprod.*$/);
+    await shows(
+      await workbench.view("Redis"),
+      /^dev.*\n(.*\n){3}Redis.*\ndb0 .*\ncart: .*\nada [\s\S]*\nprod.*\n(.*\n){3}Redis.*$/,
+    );
     await (await workbench.view("Redis")).expand("prod");
   });
 
@@ -104,11 +107,11 @@ describe("trees beside a running program, without Refresh", () => {
     await redis.set("rider:7:profile", "7");
     await view.find(["dev", "db0", "rider:", "7:profile"]);
     await view.collapse("dev", "db0", "rider:");
-    await view.press("Go to Key…");
+    await view.action("dev", "Go to Key…");
     await workbench.quickInput.answer("rider:42");
     await shows(view, /\nrider: 4 keys\n42: 2 keys\nprofile .*\ntrips .*\n420: 2 keys\nprofile .*\ntrips /);
     await workbench.picture("filtered-keys");
-    await view.press("Clear Filter");
+    await view.action("dev", "Clear Filter");
     await shows(view, /\ncart: 2 keys\nrider: 8 keys\n7:profile /);
   });
 
@@ -126,11 +129,14 @@ describe("trees beside a running program, without Refresh", () => {
     const charge = () => assert.fail("card declined");
     await fillBullQueue(port, { db: 1, failed: [{}, {}, {}, {}, {}], charge });
     await redis.mset("lock:payout-batch:2026-11:eu-central", randomUUID(), "lock:report", randomUUID());
-    const view = await workbench.view("Profiles", { alone: true });
-    await shows(view, /\ndev.*\n(.* click to check\n){2}.*\nprod.*\n(.* not checked in production\n){2}/);
+    const view = await workbench.view("Cluster Observer");
+    await shows(
+      view,
+      /^dev.*\nOverview.*\n(.* click to check\n){2}[\s\S]*\nprod.*\nOverview.*\n(.* not checked in production\n){2}/,
+    );
     await (await view.row("dev", "Locks")).click();
     assert.match(await workbench.dialog("Always Allow"), /marks it as recently used/);
-    await shows(view, /\ndev.*\nConsumer Lag none found\nJobs 5 jobs failed\nLocks 2 leaked\n/);
+    await shows(view, /^dev.*\nOverview.*\nConsumer Lag none found\nJobs 5 jobs failed\nLocks 2 leaked\n/);
     await workbench.page.locator(".activitybar .badge-content").getByText("3", { exact: true }).waitFor();
     await (await view.row("dev", "Locks")).click();
     await workbench
@@ -151,21 +157,24 @@ describe("trees beside a running program, without Refresh", () => {
 
   it("keeps checking with the Redis view collapsed after a restart, and opens no production connection", async () => {
     await workbench.runCommand("View: Close All Editors");
+    // This test and the next are about the checks of the Profiles view, which only the separate views have.
+    await workbench.setUserSetting("clusterObserver.singleTree", false);
+    await (await workbench.separateView("Redis")).expand("dev");
     await workbench.restartExtension();
-    const view = await workbench.view("Profiles", { alone: true });
+    const view = await workbench.separateView("Profiles", { alone: true });
     await shows(
       view,
       /^Overview: dev .*2 leaked.*\ndev.*\n.*\nJobs 5 jobs failed\nLocks 2 leaked\n.*\nprod.*\nRedis.*$/,
     );
     const badge = workbench.page.locator(".activitybar .badge-content");
     await badge.getByText("3", { exact: true }).waitFor();
-    await workbench.view("Redis", { alone: true });
+    await workbench.separateView("Redis", { alone: true });
     await redis.del("lock:report");
     await badge.getByText("2", { exact: true }).waitFor();
   });
 
   it("opens the Overview on a click on a profile, and lists a second profile's trouble at the top", async () => {
-    const view = await workbench.view("Profiles", { alone: true });
+    const view = await workbench.separateView("Profiles", { alone: true });
     await (await view.row("prod")).locator(".label-name").click();
     await workbench.panelFrame().getByRole("button", { name: "Resume", exact: true }).waitFor();
     assert.equal((await view.find(["prod"])).expanded, true);
@@ -178,6 +187,8 @@ describe("trees beside a running program, without Refresh", () => {
     await (await view.row("Overview: test")).click();
     await workbench.panelFrame().locator(".block-card", { hasText: "card declined" }).waitFor();
     await workbench.picture("overview-rows");
+    await workbench.resetViews();
+    await workbench.setUserSetting("clusterObserver.singleTree", undefined);
     await workbench.runCommand("View: Close All Editors");
   });
 
@@ -190,7 +201,7 @@ describe("trees beside a running program, without Refresh", () => {
     const view = await workbench.view("Redis", { alone: true });
     await view.collapse("dev");
     await view.expand("prod", "db0");
-    await view.press("Go to Key…");
+    await view.action("prod", "Go to Key…");
     await workbench.quickInput.pick("Filter the tree by “m*”", "m*");
     await shows(view, /\ndb0 .*\nmemo /);
     await (await view.row("prod", "db0", "memo")).locator(".label-name").click();

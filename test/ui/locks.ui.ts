@@ -249,13 +249,13 @@ describe("locks in the workbench", () => {
     await workbench.picture("locks-later");
   });
 
-  it("opens for the connection by the icon of the view, whatever key is selected there", async () => {
+  it("opens for the connection from its menu, whatever key is selected", async () => {
     const view = await workbench.view("Redis", { alone: true });
     const inbox = ["shop", "db0", "shop:", "inbox"];
     await (await view.row(...inbox)).click();
     // A page that opens late would cover the panel.
     await workbench.panelFrame().getByText("a mail").first().waitFor();
-    await view.press("Lock Status");
+    await view.menu("shop", "Lock Status");
     await panel.has("shop:lock:refunds", "Leaked");
     assert.ok(!(await panel.rows()).some(({ lock }) => lock === "shop:inbox"));
     // Only the menu of the key's own row offers this. A plain key raises no alarm and can be removed again.

@@ -254,7 +254,6 @@ describe("other systems in the workbench", () => {
     await keys.expand("shop", "shop:", "product:");
     await workbench.openDocument(keys, ["shop", "shop:", "product:", "P-1001"], "shop:product:P-1001");
     await workbench.editorText("first");
-    await workbench.setUserSetting("clusterObserver.liveTrees", "exceptProduction");
     await write("second");
     await showsHeader(/Changed on the server/);
     await workbench.editorText("first");
@@ -263,7 +262,6 @@ describe("other systems in the workbench", () => {
     await showsHeader(/^no TTL · 6 B/);
 
     const connections = [{ system: "memcached", ...memcached.connection(port), allowTrace: true }];
-    await workbench.resetViews();
     await workbench.setUserSetting("clusterObserver.profiles", [{ name: "shop", connections }]);
     await workbench.page
       .locator('.editor-group-container.active .action-label[aria-label^="Refresh Document"]')

@@ -107,10 +107,8 @@ describe("the Overview", () => {
   });
 
   it("connects production on a click, and reads it once", async () => {
-    const view = await workbench.view("Profiles", { alone: true });
-    const row = await view.row("live", "Redis");
-    await row.locator(".codicon-circle-outline").click();
-    await row.locator(".codicon-pass").waitFor();
+    const view = await workbench.view("Cluster Observer");
+    await view.expand("live", "Redis");
     await view.menu("live", "Open Overview");
     await find(".tile", "not measured").waitFor();
     await button("Resume").click();

@@ -68,14 +68,13 @@ describe("profiles in the workbench", () => {
     await quickInput.asks("Test Connection: staging › hdfs");
     await quickInput.pick("Done");
     await quickInput.pick("Save");
-    const view = await workbench.view("Profiles");
-    await view.expand("staging");
+    const view = await workbench.view("Cluster Observer");
     const files = await workbench.view("HDFS");
     await files.expand("staging");
     await eventually(
       "the connection to be shown",
       () => view.find(["staging", "HDFS"]),
-      ({ description, accessible }) => /^localhost:\d+$/.test(description) && / · Available, /.test(accessible),
+      ({ description }) => /^localhost:\d+$/.test(description),
     );
     await workbench.picture("profiles");
   });
@@ -100,20 +99,18 @@ describe("profiles in the workbench", () => {
     await quickInput.pick("Save");
     const files = await workbench.view("HDFS");
     await files.expand("dead");
-    const view = await workbench.view("Profiles");
+    const view = await workbench.view("Cluster Observer");
     await eventually(
       "the reason",
       async () => (await view.find(["dead", "HDFS"])).description,
       (said) => said === `connection refused · ${dead}`,
     );
-    // This row comes later, and moves those below it.
-    await view.find(["Overview: dead"]);
     assert.match(await view.hover("dead", "HDFS"), new RegExp(`${dead}\\srefused`));
     await workbench.picture("failed");
   });
 
   it("removes a profile after asking", async () => {
-    const view = await workbench.view("Profiles");
+    const view = await workbench.view("Cluster Observer");
     await view.menu(["dead"], "Remove Profile…");
     assert.match(await workbench.dialog("Remove"), /Remove the profile “dead”\?/);
     await eventually(

@@ -218,14 +218,13 @@ describe("saving and deleting in the workbench", () => {
 
   it("does not act on the selected row instead of a clicked one that is reloading", async () => {
     await client.mset({ clicked: "1", selected: "2" });
-    await view.press("Refresh");
     await view.expand("shop", `db${DB}`);
     await workbench.openDocument(view, ["shop", `db${DB}`, "selected"]);
     await workbench.editorText("2");
     const row = await view.row("shop", `db${DB}`, "clicked");
     const resume = freezeRedis(redis);
     try {
-      await view.press("Refresh");
+      await view.press("Refresh All");
       await view.pane.locator(".codicon-tree-item-loading").first().waitFor();
       await row.click({ button: "right" });
       await chooseFromMenu(workbench.page, "Select for Compare");

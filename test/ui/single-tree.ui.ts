@@ -9,7 +9,6 @@ import { servers } from "../../dev/servers/shared";
 import { eventually } from "../support/eventually";
 import { Files } from "../systems/hdfs/files";
 import { ownServer, writer } from "../systems/redis/own-server";
-import { DEFAULT_SIDEBAR } from "../workbench/browser";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { type SharedWorkbench, useSharedWindow, WORKSPACE } from "../workbench/shared-window";
 import type { TreeView } from "../workbench/tree-view";
@@ -45,7 +44,7 @@ describe("the default sidebar", () => {
     await files.write([TOP, "logs", "app.log"], Buffer.alloc(300_000));
     await files.set("SETPERMISSION", [TOP], { permission: "777" });
     writeFileSync(join(WORKSPACE, "dropped.txt"), "dropped");
-    const settings = { ...DEFAULT_SIDEBAR, "clusterObserver.profiles": [buildProfile("shop")] };
+    const settings = { "clusterObserver.profiles": [buildProfile("shop")] };
     workbench = await useSharedWindow({ settings, viewport: { width: 1280, height: 720 } });
     view = await workbench.view("Cluster Observer");
     panel = new SearchPanel(workbench);
@@ -173,11 +172,11 @@ describe("the default sidebar", () => {
 
   it("switches to the separate views and back with one click", async () => {
     await view.press("Toggle Single Tree");
-    const own = await workbench.view("Redis");
+    const own = await workbench.separateView("Redis");
     await own.find(["shop", "db0"]);
     await workbench.execute("clusterObserver.redis.focus");
     await own.pane.locator(".monaco-list:focus").waitFor();
-    await (await workbench.view("Profiles")).press("Toggle Single Tree");
+    await (await workbench.separateView("Profiles")).press("Toggle Single Tree");
     await shows(...ROWS);
   });
 

@@ -65,7 +65,7 @@ describe("SSH logins in the workbench", () => {
     await workbench.picture("ssh-canceled");
     assert.equal(ssh.logins(), 0);
 
-    await (await redisView()).press("Refresh");
+    await (await redisView()).press("Refresh All");
     await workbench.quickInput.asks("SSH login to locked");
     await workbench.quickInput.answer(SSH_PASSPHRASE);
     await shows(/^db0/);

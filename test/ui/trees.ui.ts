@@ -11,7 +11,7 @@ import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import { localSettings } from "./local-profile";
 
-// Opens each view and expands it down to the tutorial's data.
+// Opens each system and expands it down to the tutorial's data.
 describe("the trees in the workbench", () => {
   let workbench: SharedWorkbench;
 
@@ -93,7 +93,6 @@ describe("the trees in the workbench", () => {
       await tools.createTopics({ topic, numPartitions: 1 });
       const old = { key: "old", value: "a", timestamp: `${Date.now() - 7_200_000}` };
       await tools.produce(topic, [old, { key: "new", value: "b" }]);
-      await view.press("Refresh");
       const partition = ["local", "Topics", topic, "0"];
       await view.expand(...partition);
       await workbench.openDocument(view, [...partition, "new"], "1");
@@ -108,12 +107,11 @@ describe("the trees in the workbench", () => {
     } finally {
       await tools.cleanUp();
     }
-    await view.press("Refresh");
   });
 
-  it("filters a view, and shows everything again", async () => {
+  it("filters a system, and shows everything again", async () => {
     const view = await workbench.view("Kafka", { alone: true });
-    await view.press("Filter Topics and Groups…");
+    await view.action("local", "Filter Topics and Groups…");
     await workbench.quickInput.answer("order");
     await eventually(
       "only what matches to be shown",
@@ -121,7 +119,7 @@ describe("the trees in the workbench", () => {
       (labels) => labels.includes("orders") && !labels.includes("test_topic"),
     );
     await workbench.picture("kafka-filtered");
-    await view.press("Clear Filter");
+    await view.action("local", "Clear Filter");
     await view.find(["local", "Topics", "test_topic"]);
   });
 

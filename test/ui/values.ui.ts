@@ -39,7 +39,6 @@ describe("formatted and decoded values in the workbench", () => {
         { name: "traced", access: "edit", connections },
         { name: "live", production: true, connections },
       ],
-      "clusterObserver.liveTrees": "exceptProduction",
       "workbench.editor.enablePreview": false,
     };
     workbench = await useSharedWindow({ settings, viewport: { width: 1440, height: 900 } });
@@ -147,7 +146,7 @@ describe("formatted and decoded values in the workbench", () => {
     await workbench.page.locator(".monaco-editor-overlaymessage", { hasText: "cannot be written back" }).waitFor();
     await workbench.picture("values-decoded");
     await client.set("packed", gzipSync("packed again"));
-    await view.press("Refresh");
+    await view.press("Refresh All");
     await workbench.editorText("packed again");
   });
 

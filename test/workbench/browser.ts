@@ -15,19 +15,14 @@ import { WorkbenchPage } from "./page";
 export const CONTAINER = "Cluster Observer";
 export const VIEWPORT = { width: 1280, height: 900 };
 
-/** The user's settings in every test window, unless a file sets others. */
+/** The user's settings in every test window. A file that changes a default of the product says why. */
 export const TEST_SETTINGS: Settings = {
   // The theme follows the browser, which prefers a light one except for pictures.
   "window.autoDetectColorScheme": true,
+  // A busy machine must not fail a test.
   "clusterObserver.timeout": 60,
-  // What a test has written would appear at any moment, and move the target of a click.
-  "clusterObserver.liveTrees": "never",
-  // A view for each system shows more rows of the one that a test is about.
-  "clusterObserver.singleTree": false,
   // No tooltips: a late one would cover the next target of a click.
   "workbench.hover.delay": 600_000,
-  // A tree that refreshes or a panel that loads can take the focus, which would close the palette.
-  "workbench.quickOpen.closeOnFocusLost": false,
   // Without a graphics card, each frame costs processor time.
   "editor.cursorBlinking": "solid",
   "editor.minimap.enabled": false,

@@ -6,6 +6,7 @@ import { savePictures } from "./pictures";
 import { restPointer, tooltipOf } from "./pointer";
 import { QuickInput } from "./quick-input";
 import { repeatUntil } from "./repeat";
+import { isSystemTitle, SystemTree } from "./system-tree";
 import { TreeView } from "./tree-view";
 
 /** VS Code shows at most three toasts in this many milliseconds; further ones only reach the notification center. */
@@ -54,10 +55,23 @@ export class WorkbenchPage {
   }
 
   /**
-   * Shows and expands a view.
-   * @param alone collapses the other views, so that it gets the whole height
+   * Shows a view of the default sidebar. The title of a system gives its rows in the single tree.
+   * @param alone collapses the other systems or views
    */
   async view(name: string, { alone = false } = {}): Promise<TreeView> {
+    if (!isSystemTitle(name)) return this.separateView(name, { alone });
+    await this.showContainer();
+    const tree = new SystemTree(this.page, name, () => this.settle());
+    await this.fold(tree.pane, true);
+    if (alone) await tree.makeRoom();
+    return tree;
+  }
+
+  /**
+   * Shows and expands the view with this title. A system has one only while `singleTree` is off.
+   * @param alone collapses the other views, so that it gets the whole height
+   */
+  async separateView(name: string, { alone = false } = {}): Promise<TreeView> {
     await this.showContainer();
     const view = new TreeView(this.page, name, () => this.settle());
     await this.fold(view.pane, true);

@@ -14,11 +14,17 @@ export interface Row {
   readonly last: boolean;
 }
 
+/** Whether a row stands for this profile. The only profile of the single tree is named in the row Overview. */
+export function isProfile({ level, label, description }: Row, name: string): boolean {
+  if (level !== 1) return false;
+  return label === "Overview" ? description.split(" · ").includes(name) : label === name;
+}
+
 /** Finds a row by the labels from the root down to it. The only profile of the single tree may be named too. */
 export function follow(rows: readonly Row[], path: readonly string[]): Row | undefined {
   const sorted = [...rows].sort((one, other) => one.index - other.index);
   const [top] = sorted;
-  if (top?.label === "Overview" && top.description.split(" · ").includes(path[0] ?? ""))
+  if (top?.label === "Overview" && isProfile(top, path[0] ?? ""))
     return path.length > 1 ? follow(sorted, path.slice(1)) : top;
   let parent: Row | undefined;
   for (const label of path) {

@@ -87,7 +87,8 @@ export class TreeView {
       const seen = new Map<number, Row>();
       return this.scan((rows) => {
         for (const row of rows) seen.set(row.index, row);
-        return follow([...seen.values()], path);
+        const all = [...seen.values()];
+        return follow(all, this.toLabels(path, all));
       });
     };
     const row = await eventually(`the row ${path.join(" › ")} in ${this.name}`, search, (found) => found !== undefined);
@@ -95,9 +96,14 @@ export class TreeView {
     return row;
   }
 
+  /** The labels of the rows on a path. */
+  protected toLabels(path: readonly string[], _rows: readonly Row[]): readonly string[] {
+    return path;
+  }
+
   /** Expands all rows on the path and waits for their children. */
   async expand(...path: string[]): Promise<void> {
-    const hasProfileRow = (await this.find(path.slice(0, 1))).label === path[0];
+    const hasProfileRow = (await this.find(path.slice(0, 1))).label !== "Overview";
     for (let length = hasProfileRow ? 1 : 2; length <= path.length; length++)
       await this.fold(path.slice(0, length), true);
   }
@@ -189,7 +195,8 @@ export class TreeView {
       await this.page.mouse.move(2, 2);
     };
     const focused = this.painted.and(this.page.locator(".focused")).locator(".label-name");
-    const isOpen = async () => (await menu.isVisible()) && (await focused.allTextContents()).join() === path.at(-1);
+    const { label } = await this.find(path);
+    const isOpen = async () => (await menu.isVisible()) && (await focused.allTextContents()).join() === label;
     await repeatUntil(`opening the menu of ${path.join(" › ")}`, open, async () => (await isOpen()) && use());
   }
 
@@ -261,16 +268,13 @@ export class TreeView {
     return title;
   }
 
-  /** Calls `visit` with the visible rows, then scrolls from top to bottom, until `visit` returns a value. */
+  /** Calls `visit` with the visible rows while it scrolls from top to bottom, until `visit` returns a value. */
   private async scan<T>(visit: (rows: Row[]) => T | undefined): Promise<T | undefined> {
     let rows = await this.rows();
+    if (rows[0] && rows[0].index > 0) rows = await this.scroll("top");
     let result = visit(rows);
-    if (result === undefined && rows[0] && rows[0].index > 0) {
-      rows = await this.turn("Home", rows);
-      result = visit(rows);
-    }
     while (result === undefined && rows.at(-1)?.last === false) {
-      const further = await this.turn("PageDown", rows);
+      const further = await this.scroll("down");
       if (further.at(-1)?.index === rows.at(-1)?.index) break;
       rows = further;
       result = visit(rows);
@@ -278,19 +282,13 @@ export class TreeView {
     return result;
   }
 
-  /** Presses a key that scrolls, and waits until other rows are visible or the end is reached. */
-  private async turn(key: "Home" | "PageDown", before: readonly Row[]): Promise<Row[]> {
-    await this.list.focus();
-    let rows: Row[] = [];
-    // The first PageDown only moves the focus to the last visible row.
-    for (let presses = 0; presses < 3; presses++) {
-      await this.page.keyboard.press(key);
-      for (let tries = 0; tries < 10; tries++) {
-        rows = await this.rows();
-        if (rows[0]?.index !== before[0]?.index) return rows;
-        await this.page.waitForTimeout(30);
-      }
-    }
-    return rows;
+  /** Turns the wheel, which leaves the focus where it is. Half a page down, no new row is behind the sticky parents. */
+  private async scroll(direction: "top" | "down"): Promise<Row[]> {
+    await this.list.locator(".monaco-list-rows").evaluate((rows, to) => {
+      const pixels = to === "top" ? -rows.clientHeight : (rows.parentElement?.clientHeight ?? 0) / 2;
+      const wheel = { bubbles: true, wheelDeltaY: (-pixels * 120) / 50 };
+      rows.dispatchEvent(new rows.ownerDocument.defaultView.WheelEvent("wheel", wheel));
+    }, direction);
+    return this.rows();
   }
 }

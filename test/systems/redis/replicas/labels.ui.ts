@@ -25,7 +25,6 @@ describe("the label of a replica's answer", () => {
     const connections = [{ system: "redis", url: primary.url, readFrom: "replica" }];
     const settings = {
       "clusterObserver.profiles": [{ name: "shop", connections }],
-      "clusterObserver.singleTree": true,
     };
     workbench = await useSharedWindow({ settings, viewport: { width: 1440, height: 900 } });
     panel = new SearchPanel(workbench);
