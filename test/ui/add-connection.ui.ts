@@ -77,7 +77,7 @@ describe("“Add Connection…” in the workbench", () => {
     const title = "Cluster Observer: Stop Watching…";
     await page.keyboard.press("F1");
     await quickInput.type(">Cluster Observer: St");
-    await quickInput.says("Cluster Observer: Lock Status");
+    await quickInput.says("Cluster Observer: Mark Current State");
     assert.ok(!(await quickInput.choices()).includes(title));
     await quickInput.cancel();
     const view = await workbench.view("Redis");

@@ -39,10 +39,10 @@ describe("consumer lag in the workbench", () => {
   const own = (rows: readonly { group: string }[]) =>
     rows.map(({ group }) => group).filter((group) => group.startsWith("lag-ui-"));
 
-  const openFromPalette = (profile: string) => workbench.runCommand("Cluster Observer: Consumer Lag", profile);
+  const openFromPalette = (profile: string) => workbench.runCommand("Kafka: Consumer Lag", profile);
 
   it("opens from the palette, worst first, with verdicts", async () => {
-    await workbench.runCommand("Cluster Observer: Consumer Lag");
+    await workbench.runCommand("Kafka: Consumer Lag");
     await workbench.page.getByPlaceholder("Select an environment").waitFor();
     await workbench.quickInput.pick("local", "kafka");
     await panel.has("lag-ui-audit", "Data loss");

@@ -108,7 +108,9 @@ describe("trees beside a running program, without Refresh", () => {
     await view.find(["dev", "db0", "rider:", "7:profile"]);
     await view.collapse("dev", "db0", "rider:");
     await view.action("dev", "Go to Key…");
-    await workbench.quickInput.answer("rider:42");
+    await workbench.quickInput.type("rider:42");
+    await workbench.quickInput.says("Nothing with this name");
+    await workbench.quickInput.pick("Filter the tree by “rider:42”");
     await shows(view, /\nrider: 4 keys\n42: 2 keys\nprofile .*\ntrips .*\n420: 2 keys\nprofile .*\ntrips /);
     await workbench.picture("filtered-keys");
     await view.action("dev", "Clear Filter");

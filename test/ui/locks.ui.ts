@@ -33,7 +33,7 @@ describe("locks in the workbench", () => {
 
   /** Opens the panel of a profile from the palette. */
   async function show(profile: string): Promise<void> {
-    await workbench.runCommand("Cluster Observer: Lock Status", profile);
+    await workbench.runCommand("Redis: Lock Status", profile);
   }
 
   const statusItem = (name: RegExp) => workbench.page.locator(".statusbar").getByRole("button", { name });

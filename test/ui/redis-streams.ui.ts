@@ -254,7 +254,7 @@ describe("Redis streams, job queues, reports and channels in the workbench", () 
         .getByText(/Huey in database 2/)
         .first()
         .waitFor();
-      await workbench.runCommand("Cluster Observer: Jobs");
+      await workbench.runCommand("Redis: Jobs");
       await tab(/^Failed/, true).waitFor();
       await panel.press("Switch Queue…");
       await workbench.quickInput.pick("reports (BullMQ, db2)");

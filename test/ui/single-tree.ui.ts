@@ -127,7 +127,8 @@ describe("the default sidebar", () => {
     await workbench.quickInput.type("cart");
     await workbench.quickInput.says("Nothing with this name");
     await workbench.picture("single-tree-key-box");
-    await workbench.quickInput.accept();
+    assert.equal((await workbench.quickInput.choices())[0], "cart:ada");
+    await workbench.quickInput.pick("Filter the tree by “cart”");
     await says(["Redis"], /^filter: cart/);
     await shows(...ROWS.slice(0, 5), "db0", "cart:", "ada", "bob", "Channels", "Kafka");
     await view.action("Redis", "Clear Filter");
