@@ -3,9 +3,10 @@ import { Uri } from "vscode";
 import { servers } from "../../dev/servers/shared";
 import type { ClusterObserverApi } from "../../src/api";
 import { isRecord } from "../../src/core/collections/is-record";
+import { CAUSE_GROUPS, withCauseData } from "./cause-data";
 import { CHANGES, NAME, touchPendingEntry, withFixedData, writeJobQueue } from "./fixed-data";
 import { PAST, RESET, withPastData } from "./past-data";
-import { toStable, toStablePast } from "./stable-value";
+import { toStable, toStableCause, toStablePast } from "./stable-value";
 
 /** part of the example data */
 const WAREHOUSE = "hdfs/data/shop/warehouse";
@@ -30,6 +31,12 @@ export const apiPastCalls = (api: ClusterObserverApi): Promise<Record<string, un
       ),
     };
   });
+
+/** The results with `cause`, and with `checked` in its place. */
+export const apiCauseCalls = (api: ClusterObserverApi): Promise<Record<string, unknown>> =>
+  withCauseData(async () => ({
+    "lag with causes": toStableCause(await api.lag(at("kafka"), { groups: CAUSE_GROUPS })),
+  }));
 
 const at = (path: string): Uri => Uri.parse(`cluster://local/${path}`, true);
 

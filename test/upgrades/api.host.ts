@@ -1,12 +1,13 @@
 // @needs redis kafka hdfs @core
 
 import { api, localProfile, setProfiles, useProfile } from "../host/profiles";
-import { apiCalls, apiPastCalls } from "./api-calls";
+import { apiCalls, apiCauseCalls, apiPastCalls } from "./api-calls";
 import { apiResults } from "./api-results";
 import { assertExtends } from "./assert-extends";
 import second from "./releases/2d283405/api.json";
 import fourth from "./releases/74dac142/api.json";
 import first from "./releases/163ce28/api.json";
+import ninth from "./releases/791ade26/api.json";
 import sixth from "./releases/5075f3ba/api.json";
 import eighth from "./releases/31376746/api.json";
 import seventh from "./releases/a87cd2b1/api.json";
@@ -23,8 +24,13 @@ describe("the API after an upgrade", () => {
   before(async () => {
     await setProfiles([localProfile()]);
     results = { ...(await apiResults(await api())), ...(await apiCalls(await api())) };
+    Object.assign(results, await apiCauseCalls(await api()));
     await useProfile({ ...localProfile(), name: "past" });
     Object.assign(results, await apiPastCalls(await api()));
+  });
+
+  it("returns everything that 791ade26 returned", () => {
+    assertExtends(results, ninth, "results");
   });
 
   it("returns everything that 31376746 returned", () => {

@@ -17,6 +17,7 @@ describe("a released checkpoint", () => {
     ["5075f3ba", /another identity/, [LEFT_OUT]],
     ["a87cd2b1", /another identity/, [LEFT_OUT]],
     ["31376746", /another identity/, [LEFT_OUT]],
+    ["791ade26", /another identity/, [LEFT_OUT]],
   ] as const)
     it(`of ${release} is restored after a yes to its unknown server, and so is its undo copy`, async () => {
       const server = await ownServer();

@@ -4,9 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type RedisServer, servers } from "../../dev/servers/shared";
 import { type ParsedAnswer, startMcp } from "../support/mcp";
+import { CAUSE_GROUPS, withCauseData } from "./cause-data";
 import { CHANGES, CITIES, NAME, touchPendingEntry, withFixedData, writeJobQueue } from "./fixed-data";
 import { PAST, RESET, withPastData } from "./past-data";
-import { toStable, toStablePast, toStableRecording } from "./stable-value";
+import { toStable, toStableCause, toStablePast, toStableRecording } from "./stable-value";
 
 const LOCAL = "cluster://local";
 const KEY = `${LOCAL}/redis/0/${NAME}`;
@@ -75,6 +76,8 @@ const COMMAND_LINES = [
 const PAST_STREAM = `${LOCAL}/redis/0/${PAST}`;
 
 const SINCE_LINES = [`lag $KAFKA --groups ${PAST} --since 1h`, `lag ${PAST_STREAM} --since 15m`].flatMap(inBothForms);
+
+const CAUSE_LINES = inBothForms(`lag $KAFKA --groups ${CAUSE_GROUPS} --check`);
 
 const RECORD_LINES = ["punctual", "late"].flatMap((worker) =>
   ["--json", "--jsonl"].map(
@@ -164,6 +167,9 @@ export async function cliCalls(server: RedisServer, run: RunCli): Promise<Record
     await withPastData(server.port, RESET, async () => {
       for (const line of SINCE_LINES) await record(line, parsePast);
     });
+    await withCauseData(async () => {
+      for (const line of CAUSE_LINES) await record(line, parseCause);
+    });
     for (const line of RECORD_LINES) await record(line, (json) => JSON.parse(json, toStableRecording));
     return results;
   } finally {
@@ -190,6 +196,7 @@ export async function toolCalls(server: RedisServer): Promise<Record<string, unk
     await withPastData(server.port, RESET, async () => {
       for (const input of SINCE_INPUTS) await record("lag", input, parsePast);
     });
+    await withCauseData(() => record("lag", { address: `${LOCAL}/kafka`, groups: CAUSE_GROUPS }, parseCause));
     return results;
   } finally {
     await mcp.close();
@@ -210,6 +217,8 @@ function describePage({ head: [first = ""], data }: ParsedAnswer, parse: Parse) 
   }
   return { status, lines };
 }
+
+const parseCause: Parse = (json) => toStableCause(JSON.parse(json));
 
 const parsePast: Parse = (json) => toStablePast(JSON.parse(json));
 

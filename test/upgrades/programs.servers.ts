@@ -6,6 +6,8 @@ import { assertExtends } from "./assert-extends";
 import { cliCalls, toolCalls } from "./program-calls";
 import fourthCli from "./releases/74dac142/cli.json";
 import fourthMcp from "./releases/74dac142/mcp.json";
+import ninthCli from "./releases/791ade26/cli.json";
+import ninthMcp from "./releases/791ade26/mcp.json";
 import sixthCli from "./releases/5075f3ba/cli.json";
 import sixthMcp from "./releases/5075f3ba/mcp.json";
 import eighthCli from "./releases/31376746/cli.json";
@@ -18,12 +20,26 @@ import fifthMcp from "./releases/e8ff8c8a/mcp.json";
 for (const [program, releases, call] of [
   [
     "the command line",
-    { "74dac142": fourthCli, e8ff8c8a: fifthCli, "5075f3ba": sixthCli, a87cd2b1: seventhCli, "31376746": eighthCli },
+    {
+      "74dac142": fourthCli,
+      e8ff8c8a: fifthCli,
+      "5075f3ba": sixthCli,
+      a87cd2b1: seventhCli,
+      "31376746": eighthCli,
+      "791ade26": ninthCli,
+    },
     (server: OwnServer) => cliCalls(server, runMain),
   ],
   [
     "the MCP server",
-    { "74dac142": fourthMcp, e8ff8c8a: fifthMcp, "5075f3ba": sixthMcp, a87cd2b1: seventhMcp, "31376746": eighthMcp },
+    {
+      "74dac142": fourthMcp,
+      e8ff8c8a: fifthMcp,
+      "5075f3ba": sixthMcp,
+      a87cd2b1: seventhMcp,
+      "31376746": eighthMcp,
+      "791ade26": ninthMcp,
+    },
     toolCalls,
   ],
 ] as const) {

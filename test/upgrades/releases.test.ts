@@ -38,6 +38,7 @@ import fourthNames from "./releases/74dac142/manifest.json";
 import fourth from "./releases/74dac142/stored.json";
 import firstNames from "./releases/163ce28/manifest.json";
 import first from "./releases/163ce28/stored.json";
+import ninthNames from "./releases/791ade26/manifest.json";
 import sixthNames from "./releases/5075f3ba/manifest.json";
 import sixth from "./releases/5075f3ba/stored.json";
 import eighthNames from "./releases/31376746/manifest.json";
@@ -117,6 +118,7 @@ describe("an upgrade", () => {
     ["5075f3ba", { ...fourth, panel: fourth.panels.lag, connections: fifth.connections }, sixthNames],
     ["a87cd2b1", { ...fourth, panel: fourth.panels.lag, connections: fifth.connections }, seventhNames],
     ["31376746", { ...fourth, panel: fourth.panels.lag, connections: fifth.connections }, eighthNames],
+    ["791ade26", { ...fourth, panel: fourth.panels.lag, connections: fifth.connections }, ninthNames],
   ] as const) {
     describe(`from ${release}`, () => {
       for (const [kind, released] of Object.entries(names)) {

@@ -23,6 +23,7 @@ import { createPlainObserver } from "../../src/observer/plain-host";
 import { openImportFile } from "../../src/observer/transfer/import-file";
 import { systems } from "../../src/systems/index";
 import { NEVER } from "../support/session";
+import ninth from "./releases/791ade26/stored.json";
 import sixth from "./releases/5075f3ba/stored.json";
 import eighth from "./releases/31376746/stored.json";
 import seventh from "./releases/a87cd2b1/stored.json";
@@ -40,6 +41,7 @@ for (const [release, undoKeys, ports] of [
   ["5075f3ba", 11, sixth.checkpointPorts],
   ["a87cd2b1", 11, seventh.checkpointPorts],
   ["31376746", 11, eighth.checkpointPorts],
+  ["791ade26", 11, ninth.checkpointPorts],
 ] as const)
   describe(`the checkpoints of ${release}`, () => {
     const store = openStore(release);

@@ -48,3 +48,12 @@ export function toStableRecording(this: object, name: string, value: unknown): u
   if (name === "clients" && Array.isArray(value)) return value.slice(0, 1).map((client) => typeof client);
   return RECORDING_VOLATILE.has(name) ? typeof value : toStable.call(this, name, value);
 }
+
+const CAUSE_SENTENCES = ["text", "fix", "checked", "advice"];
+const CAUSE_NAMES = ["groups", "group", "verdict", "state", "cause", "id", ...CAUSE_SENTENCES];
+
+/** Reduces a result of `lag` to its verdicts and their causes. */
+export const toStableCause = (result: unknown): unknown =>
+  JSON.parse(JSON.stringify(result, CAUSE_NAMES), (name, value) =>
+    CAUSE_SENTENCES.includes(name) ? typeof value : value,
+  );

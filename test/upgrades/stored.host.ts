@@ -13,13 +13,17 @@ import { systems } from "../../src/systems/index";
 import { ConsoleFiles } from "../../src/vscode/console/console-files";
 import { draftTarget, draftUri } from "../../src/vscode/documents/draft-uri";
 import { DraftFiles } from "../../src/vscode/drafts/draft-files";
+import { FileConnection } from "../../src/vscode/edits/file-connection";
 import { Favorites } from "../../src/vscode/favorites/favorites";
 import type { FeatureHost } from "../../src/vscode/panels/frame/context";
 import { TraceQuestions } from "../../src/vscode/panels/pages/changes/trace-questions";
+import type { Services } from "../../src/vscode/services";
 import { decodedTarget, sourceUri } from "../../src/vscode/uris";
 import fourth from "./releases/74dac142/stored.json";
+import ninth from "./releases/791ade26/stored.json";
 import seventh from "./releases/a87cd2b1/stored.json";
 import third from "./releases/e4db4f64/stored.json";
+import { buildSavedProfile } from "./saved-data";
 
 const readOnlyMemento = (state: Readonly<Record<string, unknown>>): Memento => ({
   keys: () => Object.keys(state),
@@ -100,5 +104,16 @@ describe("marks after an upgrade from 74dac142", () => {
     assert.ok(typeof allowTrace === "function");
     assert.equal(await allowTrace(root("shop", "redis"), verbatim("")), true);
     assert.equal(await allowTrace(root("shop", "memcached"), verbatim("")), false);
+  });
+});
+
+describe("records files after an upgrade from 791ade26", () => {
+  it("remember their connection", () => {
+    const services = { observer: createPlainObserver({ profiles: [buildSavedProfile()] }) } as Services;
+    const { current } = new FileConnection(readOnlyMemento(ninth.workspaceState), services, {
+      id: "kafka",
+      title: "Kafka",
+    });
+    assert.deepEqual(current, root("shop", "kafka"));
   });
 });

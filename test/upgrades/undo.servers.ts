@@ -1,0 +1,71 @@
+// @needs own:redis kafka hdfs @gate @exclusive
+// It is exclusive because the recorded user shares its trash with other files.
+
+import assert from "node:assert/strict";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { UNDO_FOLDER } from "../../src/connections/stored";
+import { root } from "../../src/core/address";
+import { digestRoute } from "../../src/observer/checkpoints/checkpoint";
+import { createPlainObserver } from "../../src/observer/plain-host";
+import { told } from "../support/editor";
+import { eventually } from "../support/eventually";
+import { Undos } from "../support/undo";
+import { type EditedData, FILL_EDITED } from "./edited-data";
+import stored from "./releases/791ade26/stored.json";
+import { buildSavedProfile } from "./saved-data";
+
+type SystemId = keyof typeof FILL_EDITED;
+
+const openObserver = (system: SystemId, port: number) =>
+  createPlainObserver({ profiles: [buildSavedProfile({ [system]: port })], timeoutMs: 600_000 });
+
+const digestMapping = (system: SystemId, port: number): string =>
+  digestRoute(openObserver(system, port), root("shop", system)).mapping;
+
+/** Writes the recorded copies as if their edits had just been made on this server. Only times and IDs differ. */
+async function writeCopies(system: SystemId, data: EditedData, folder: string): Promise<void> {
+  const { port, endedAt, ids } = stored.undo[system];
+  const presentIds = await data.listIds();
+  const replacements = new Map(ids.map((id, index) => [id, presentIds[index]]));
+  replacements.set(digestMapping(system, port), digestMapping(system, data.port));
+  const shift = Date.now() - endedAt;
+  const pattern = new RegExp(`(?<!\\w)(${[...replacements.keys()].join("|")}|\\d{13})(?!\\w)`, "g");
+  const adapt = (content: string) =>
+    content
+      .replace(pattern, (found) => replacements.get(found) ?? `${Number(found) + shift}`)
+      .replace(/(?<="exportedAt":")[^"]+/, (time) => new Date(Date.parse(time) + shift).toISOString());
+  const recorded = join(__dirname, "releases", "791ade26", UNDO_FOLDER, system);
+  for (const copy of readdirSync(recorded)) {
+    mkdirSync(join(folder, adapt(copy)));
+    for (const file of readdirSync(join(recorded, copy)))
+      writeFileSync(join(folder, adapt(copy), file), adapt(readFileSync(join(recorded, copy, file), "utf8")));
+  }
+}
+
+describe("the undo copies of 791ade26", () => {
+  for (const system of ["redis", "kafka", "hdfs"] as const)
+    it(`take back each edit of ${system}`, async () => {
+      const folder = mkdtempSync(join(tmpdir(), "cluster-observer-upgrade-"));
+      const data = await FILL_EDITED[system](folder);
+      const observer = openObserver(system, data.port);
+      try {
+        const original = await data.read();
+        await data.imitateEdits();
+        assert.notDeepEqual(await data.read(), original);
+        await writeCopies(system, data, folder);
+        const undos = new Undos(observer, folder);
+        for (let remaining = data.edits.length; remaining > 0; remaining--) {
+          assert.equal((await undos.store.list()).length, remaining);
+          const outcome = await undos.undoLast();
+          assert.deepEqual([outcome.failed, outcome.left, outcome.warnings ?? []], [[], [], []], `${told(outcome)}`);
+        }
+        await eventually(async () => assert.deepEqual(await data.read(), original));
+      } finally {
+        await observer.dispose();
+        await data.close();
+        rmSync(folder, { recursive: true, force: true });
+      }
+    });
+});
