@@ -22,7 +22,7 @@ export interface Profile extends ProfileValues {
 /**
  * The settings that a profile comes from. Only the user's own are trusted: those of a workspace and of a remote machine
  * (which a repository can write with the `customizations` of its dev container) may come from somebody else.
- * The editor keeps a "project" profile for one workspace, outside its files, so that one is also the user's own.
+ * The editor keeps "project" profiles for one workspace, outside its files, so those are also the user's own.
  */
 export type SettingsScope = "project" | "user" | "machine" | "workspace";
 

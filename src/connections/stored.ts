@@ -24,10 +24,12 @@ export const PROJECT_KEY = "project";
 
 /** The user's decisions about the servers that the workspace's files name. They contain no secrets. */
 export interface StoredProject {
-  /** A UUID, which is part of the keys of the profile's secrets. */
+  /** A UUID, which is part of the keys of its profiles' secrets. */
   readonly id: string;
   /** The project's profile, written like an entry of `clusterObserver.profiles`. */
   readonly profile?: Readonly<Record<string, unknown>>;
+  /** The profiles of its further environments, such as staging. Unlike `profile`, they do not follow the files. */
+  readonly environments?: readonly Readonly<Record<string, unknown>>[];
   readonly accepted: readonly AcceptedServer[];
   /** The `key` of each dismissed part of an offer (`connections/project/offer.ts`). */
   readonly dismissed: readonly string[];
@@ -85,9 +87,12 @@ export const MARK_TRACES_KEY = "markTraces";
  */
 export type StoredTraces = Readonly<Record<string, boolean>>;
 
+/** The `workspaceState` key of a flag that is set once a connection has been opened in this workspace. */
+export const HAS_CONNECTED_KEY = "hasConnected";
+
 /**
- * The key of a flag that stops the offer of marks before debug sessions. In `workspaceState`, the offer was declined in
- * this workspace, or before 0.5.0 only made. In `globalState`, it is never made.
+ * The key of a flag that stops the offer of marks before debug sessions. In `workspaceState`, the offer was made in
+ * this workspace. In `globalState`, it is never made.
  */
 export const MARK_OFFERED_KEY = "markOnDebugOffered";
 

@@ -50,6 +50,7 @@ export async function planOffer(
 ): Promise<ProjectOffer> {
   // Behind SSH or a proxy, `localhost` is another machine.
   const direct = connections.filter(({ values }) => !pickRouteFields(values));
+  const isOfOtherProfile = (connection: Connection) => !followsFiles(connection, project);
   const missing = preselect(candidates, direct);
   const unclaimed = preselect(candidates, direct.filter(isOfOtherProfile));
   const all = preselect(candidates, []);
@@ -62,7 +63,7 @@ export async function planOffer(
   for (const candidate of all) {
     const { system, values } = candidate;
     const accepted = partners.get(candidate);
-    const replaces = accepted && findConnection(direct, system, accepted);
+    const replaces = accepted && findConnection(direct, project, system, accepted);
     const keepsServer = replaces && system.endpoint(replaces.values) === system.endpoint(candidate.resolved);
     if (isIn(production, candidate)) continue;
     if (!keepsServer && (!unclaimed.includes(candidate) || isIn(readOnly, candidate))) continue;
@@ -81,7 +82,9 @@ export async function planOffer(
   return { servers: servers.filter(isWanted), unpublished: unpublished.filter(isWanted) };
 }
 
-const isOfOtherProfile = ({ isOfProject }: Connection): boolean => !isOfProject;
+/** Whether a connection is in the project's profile of development, and not in a further environment or the settings. */
+export const followsFiles = ({ isOfProject, profile }: Connection, project: StoredProject): boolean =>
+  isOfProject === true && profile.name === String(project.profile?.name).trim();
 
 export const toAcceptedServer = ({ system, resolved, sources, values, secrets }: Candidate): AcceptedServer => ({
   system: system.id,
@@ -97,13 +100,13 @@ export const listRemovedSecrets = ({ candidate, accepted }: Omit<OfferedServer, 
 
 /** Returns the update of the stored project that makes dismissed and removed servers appear in the offer again. */
 export const forgetRefusals = (
-  { accepted }: StoredProject,
+  project: StoredProject,
   connections: readonly Connection[],
   systems: readonly System[],
 ): Partial<StoredProject> => ({
   dismissed: [],
-  accepted: accepted.filter((one) =>
-    systems.some((system) => system.id === one.system && findConnection(connections, system, one)),
+  accepted: project.accepted.filter((one) =>
+    systems.some((system) => system.id === one.system && findConnection(connections, project, system, one)),
   ),
 });
 
@@ -113,10 +116,13 @@ export const forgetRefusals = (
  */
 const findConnection = (
   connections: readonly Connection[],
+  project: StoredProject,
   system: System,
   { endpoint }: AcceptedServer,
 ): Connection | undefined =>
-  connections.find((one) => one.isOfProject && one.system === system.id && system.endpoint(one.values) === endpoint);
+  connections.find(
+    (one) => followsFiles(one, project) && one.system === system.id && system.endpoint(one.values) === endpoint,
+  );
 
 type Likeness = (before: AcceptedServer, now: Candidate) => boolean;
 

@@ -3,7 +3,6 @@ import type { Profile, SettingsScope } from "../../connections/profile";
 import { connectionKey } from "../../connections/session-pool";
 import { connectionAddress } from "../../core/address";
 import type { Connection } from "../../core/contract/system";
-import { findSystem } from "../../systems/index";
 import {
   type Command,
   connectionOfTarget,
@@ -61,7 +60,6 @@ export function profileCommands(
     services.consent.isAllowed(connection) &&
     !connection.values.ssh &&
     !profiles.byId(connection.profile.id)?.production;
-  const findProjectProfile = () => profiles.all.find(({ origin }) => origin === "project");
   const showOverview = (profile: Profile) =>
     commands.executeCommand(`${SECTION}.showOverview`, { type: "profile", profile }, PRESERVE_FOCUS);
   const revealAndConnect = (added: readonly Connection[]) => {
@@ -138,8 +136,11 @@ export function profileCommands(
     showSent: onConnection((connection) => sent.show(connection)),
     lookOnLocalhost: () => addAndReveal((setup) => setup.findLocalServers()),
     openProfilesSetting: async (origin?: SettingsScope) => {
-      // The project's profile is in no file.
-      if (origin === "project") return (await setup()).editProfile(findProjectProfile()?.id ?? "");
+      // A project's profiles are in no file.
+      if (origin === "project") {
+        const own = await pickAmong(profiles.all.filter((one) => one.origin === origin));
+        return own && (await setup()).editProfile(own.id);
+      }
       const revealSetting = { key: `${SECTION}.profiles` };
       await commands.executeCommand(SETTINGS_FILES[origin ?? "user"], { revealSetting });
     },
@@ -147,20 +148,21 @@ export function profileCommands(
   };
 }
 
-/** Only for the project's profile: all others share the secrets of their servers. */
-async function deleteSecrets({ secrets }: Services, { connections }: Profile): Promise<void> {
-  for (const connection of connections) {
-    const system = findSystem(connection.system);
-    if (!system) continue;
-    for (const { name, type } of system.fields)
-      if (type === "secret") await secrets.set(system, connection, name, undefined);
-  }
+/** Only for a project's profile: all others share the secrets of their servers with other windows. */
+function deleteSecrets({ secrets, observer }: Services, { id, connections }: Profile): Promise<void> {
+  return secrets.deleteUnshared(
+    connections,
+    observer.connections().filter(({ profile }) => profile.id !== id),
+  );
 }
 
 async function pickProfile({ profiles }: Services, target: Target | undefined): Promise<Profile | undefined> {
   if (target?.type === "profile" || target?.type === "profileConnection") return target.profile;
   if (target?.type === "connection" || target?.type === "node") return profiles.byId(addressOfRow(target).profile);
-  const all = await listOrAddConnection(() => profiles.all, l10n.t("There are no profiles yet."));
+  return pickAmong(await listOrAddConnection(() => profiles.all, l10n.t("There are no profiles yet.")));
+}
+
+async function pickAmong(all: readonly Profile[]): Promise<Profile | undefined> {
   const items = all.map((profile) => ({
     label: escapeMarkup(profile.name),
     description: escapeMarkup(profile.connections.map((one) => one.name).join(", ")),

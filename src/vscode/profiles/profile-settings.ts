@@ -1,4 +1,4 @@
-// Reads and writes the profiles in VS Code's settings, and that of the project. `observer/profiles.ts` validates them.
+// Reads and writes the profiles in VS Code's settings, and those of the project. `observer/profiles.ts` validates them.
 import { ConfigurationTarget, commands, env, workspace } from "vscode";
 import { type Profile, type SettingsScope, type Source, splitByScope } from "../../connections/profile";
 import { Failure } from "../../core/failure";
@@ -11,18 +11,18 @@ export type RawProfile = Readonly<Record<string, unknown>>;
 
 let project: ProjectStore | undefined;
 
-/** Makes the project's profile a scope like the others, which VS Code provides globally. Activation calls this. */
+/** Makes the project's profiles a scope like the others, which VS Code provides globally. Activation calls this. */
 export function setProjectStore(store: ProjectStore): void {
   project = store;
 }
 
 /**
- * The values of a setting, by the scope that defines them. The project's profile comes first and so keeps its name,
+ * The values of a setting, by the scope that defines them. The project's profiles come first and so keep their names,
  * which another window cannot know to be taken.
  */
 export const readSources = (setting: "profiles" | "decode" | "findings"): readonly Source[] => [
-  ...(setting === "profiles" && project?.state.profile
-    ? [{ origin: "project" as const, value: [project.state.profile] }]
+  ...(setting === "profiles" && project?.profiles.length
+    ? [{ origin: "project" as const, value: project.profiles }]
     : []),
   ...splitByScope(workspace.getConfiguration(SECTION).inspect<unknown>(setting) ?? {}, env.remoteName !== undefined),
 ];
@@ -32,6 +32,7 @@ export const readRawProfile = ({ name, origin }: Profile): RawProfile | undefine
 
 /** Writes one entry: in place of the one named `replaces`, or at the end. */
 export async function saveProfile(profile: RawProfile, origin: SettingsScope, replaces?: string): Promise<void> {
+  if (origin === "project") return project?.saveProfile(profile, replaces);
   const entries = [...readEntries(origin)];
   const at = entries.findIndex((entry) => replaces !== undefined && entry.name === replaces);
   if (at < 0) entries.push(profile);
@@ -40,6 +41,7 @@ export async function saveProfile(profile: RawProfile, origin: SettingsScope, re
 }
 
 export async function removeProfile({ name, origin }: Profile): Promise<void> {
+  if (origin === "project") return project?.removeProfile(name);
   const others = readEntries(origin).filter((entry) => String(entry.name).trim() !== name);
   await writeEntries(others, origin);
 }
@@ -50,7 +52,6 @@ function readEntries(origin: SettingsScope): readonly RawProfile[] {
 }
 
 async function writeEntries(entries: readonly RawProfile[], origin: SettingsScope): Promise<void> {
-  if (origin === "project") return project?.saveProfile(entries.at(-1));
   const isTaken = readSources("profiles").some((source) => source.origin === "machine" && source.value !== undefined);
   if (origin === "user" && isTaken) return pasteIntoUserSettings(entries);
   const target = origin === "workspace" ? ConfigurationTarget.Workspace : ConfigurationTarget.Global;

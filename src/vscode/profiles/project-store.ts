@@ -3,7 +3,9 @@ import type { Memento } from "vscode";
 import { PROJECT_KEY, type StoredProject } from "../../connections/stored";
 import { Listeners } from "../../core/collections/listeners";
 
-/** Keeps the project's profile in the workspace's state, which neither other windows nor the project's files can reach. */
+type ProjectProfile = NonNullable<StoredProject["profile"]>;
+
+/** Keeps the project's profiles in the workspace's state, which neither other windows nor the project's files can reach. */
 export class ProjectStore {
   private readonly changed = new Listeners();
   /** Returns a function that removes the listener. */
@@ -22,16 +24,41 @@ export class ProjectStore {
     return this.current.id;
   }
 
-  /** Without a profile, the project starts over: its servers are offered again, and get no earlier secret. */
-  saveProfile(profile: StoredProject["profile"]): Promise<void> {
-    return this.update(profile ? { profile } : { ...createProject(), profile });
+  /** The profile of development, if there is one, and then those of the further environments. */
+  get profiles(): readonly ProjectProfile[] {
+    const { profile, environments = [] } = this.current;
+    return profile ? [profile, ...environments] : environments;
+  }
+
+  /** Writes a profile in place of the one named `replaces`, or else as a further environment. */
+  saveProfile(saved: ProjectProfile, replaces?: string): Promise<void> {
+    const { profile, environments = [] } = this.current;
+    if (hasName(profile, replaces)) return this.update({ profile: saved });
+    const at = environments.findIndex((one) => hasName(one, replaces));
+    return this.update({ environments: at < 0 ? [...environments, saved] : environments.with(at, saved) });
+  }
+
+  /** Without the profile of development, its servers are offered again. Without any, they also get no earlier secret. */
+  removeProfile(name: string): Promise<void> {
+    const { id, profile, environments = [] } = this.current;
+    const others = environments.filter((one) => !hasName(one, name));
+    if (profile && !hasName(profile, name)) return this.update({ environments: others });
+    return this.update({
+      ...createProject(),
+      ...(others.length > 0 && { id }),
+      profile: undefined,
+      environments: others,
+    });
   }
 
   async update(change: Partial<StoredProject>): Promise<void> {
     this.current = { ...this.current, ...change };
-    if ("profile" in change) this.changed.fire();
+    if ("profile" in change || "environments" in change) this.changed.fire();
     await this.memory.update(PROJECT_KEY, this.current);
   }
 }
+
+const hasName = (profile: ProjectProfile | undefined, name: string | undefined): boolean =>
+  profile !== undefined && String(profile.name).trim() === name?.trim();
 
 const createProject = (): StoredProject => ({ id: randomUUID(), accepted: [], dismissed: [] });

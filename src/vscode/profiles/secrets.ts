@@ -6,6 +6,7 @@ import { replaceFile } from "../../connections/replace-file";
 import { type Machine, orphanedKey, secretKeys } from "../../connections/secret-keys";
 import { MACHINE_ID_FILE } from "../../connections/stored";
 import type { Connection, System } from "../../core/contract/system";
+import { findSystem } from "../../systems/index";
 
 /** Secrets live in the editor's secret storage only, which is the same on all machines; `secretKeys` says whose they are. */
 export class Secrets {
@@ -39,6 +40,20 @@ export class Secrets {
     const orphan = await orphanedKey(system, connection, field, machine, isStored);
     if (orphan) await this.storage.delete(orphan);
     if (!secret) for (const each of [key, ...others]) await this.storage.delete(each);
+  }
+
+  /** Deletes the secrets of the `removed` connections, except those that one of the `kept` ones reads too. */
+  async deleteUnshared(removed: readonly Connection[], kept: readonly Connection[]): Promise<void> {
+    const machine = await this.machine();
+    const listKeys = (connection: Connection): readonly string[] => {
+      const system = findSystem(connection.system);
+      if (!system) return [];
+      return system.fields.flatMap(({ name, type }) =>
+        type === "secret" ? secretKeys(system, connection, name, machine) : [],
+      );
+    };
+    const shared = new Set(kept.flatMap(listKeys));
+    for (const key of removed.flatMap(listKeys)) if (!shared.has(key)) await this.storage.delete(key);
   }
 
   private async machine(): Promise<Machine> {

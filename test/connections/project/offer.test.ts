@@ -51,7 +51,7 @@ describe("the offer of a project's servers", () => {
     const listProfiles = () =>
       checkProfiles(
         [
-          { origin: "project", value: store.state.profile && [store.state.profile] },
+          { origin: "project", value: store.profiles },
           { origin: "user", value: [{ name: "own", ...ownFields, connections: own }] },
         ],
         systems,
@@ -80,7 +80,7 @@ describe("the offer of a project's servers", () => {
         const { profile, accepted } = await acceptOffer(await offer(files), store.state, "shop", secrets, ENV);
         await store.update({ profile, accepted });
       },
-      edit: (...connections: object[]) => store.saveProfile({ ...store.state.profile, connections }),
+      edit: (...connections: object[]) => store.saveProfile({ ...store.state.profile, connections }, "shop"),
       logins: () =>
         Promise.all(
           list().map(async (one) =>
@@ -91,6 +91,64 @@ describe("the offer of a project's servers", () => {
   }
 
   const LOCAL = { system: "redis", url: "redis://localhost:6380" };
+
+  describe("beside a further environment", () => {
+    const STAGING = {
+      name: "staging",
+      connections: [
+        { system: "redis", url: "redis://localhost:6390" },
+        { ...LOCAL, name: "shared" },
+      ],
+    };
+
+    async function openWithStaging() {
+      const window = openWindow();
+      await window.accept(service("cache", 6380, "pw-local"));
+      await window.store.saveProfile(STAGING, "staging");
+      await window.secrets.set(redis, window.list()[1] ?? assert.fail(), "password", "pw-staging");
+      return window;
+    }
+
+    it("keeps its profile and password over a reload, and away from other projects and the user's profiles", async () => {
+      const { state } = await openWithStaging();
+      assert.deepEqual(await openWindow([], state).logins(), [
+        "localhost:6380 pw-local",
+        "localhost:6390 pw-staging",
+        "localhost:6380 pw-local",
+      ]);
+      const other = openWindow(STAGING.connections.slice(0, 1));
+      await other.store.saveProfile(STAGING, "staging");
+      assert.deepEqual(await other.logins(), ["localhost:6390", "localhost:6380", "localhost:6390"]);
+    });
+
+    it("does not move an editable profile to that environment's server", async () => {
+      const window = await openWithStaging();
+      await window.store.saveProfile({ ...window.store.state.profile, access: "edit" }, "shop");
+      assert.deepEqual(await window.offer(service("cache", 6390)), []);
+    });
+
+    it("renames either profile in place", async () => {
+      const { store } = await openWithStaging();
+      await store.saveProfile({ ...STAGING, name: "qa" }, "staging");
+      await store.saveProfile({ ...store.state.profile, name: "local" }, "shop");
+      assert.deepEqual(
+        store.profiles.map(({ name }) => name),
+        ["local", "qa"],
+      );
+    });
+
+    for (const [removed, logins] of [
+      ["staging", ["localhost:6380 pw-local"]],
+      ["shop", ["localhost:6390 pw-staging", "localhost:6380 pw-local"]],
+    ] as const)
+      it(`keeps only the other profile's passwords when ${removed} is removed`, async () => {
+        const window = await openWithStaging();
+        const connections = window.list().filter(({ profile }) => profile.name === removed);
+        await window.store.removeProfile(removed);
+        await window.secrets.deleteUnshared(connections, window.list());
+        assert.deepEqual([await window.logins(), stored.size], [logins, logins.length]);
+      });
+  });
 
   it("updates the connection when another Spring profile becomes active", async () => {
     const window = openWindow();
@@ -129,7 +187,7 @@ describe("the offer of a project's servers", () => {
 
   it("lets the user allow edits and agents, as in their own settings", async () => {
     const window = openWindow();
-    await window.store.saveProfile({ name: "shop", access: "edit", agents: true, connections: [LOCAL] });
+    await window.store.saveProfile({ name: "shop", access: "edit", agents: true, connections: [LOCAL] }, "shop");
     const [profile] = window.listProfiles();
     assert.ok(profile?.access === "edit");
     new Consent(undefined, () => false).assertAgentsAllowed(profile);
@@ -208,7 +266,7 @@ describe("the offer of a project's servers", () => {
     async function countOffers(own: object, project: object, target: string, connection: object = FORWARDED) {
       const window = openWindow([connection], undefined, own);
       await window.accept({ ".env": dotenv(6379) });
-      await window.store.saveProfile({ ...window.store.state.profile, ...project });
+      await window.store.saveProfile({ ...window.store.state.profile, ...project }, "shop");
       const changes = [dotenv(target), dotenv(6379) + dotenv(target, "JOBS_URL")];
       return Promise.all(changes.map(async (content) => (await window.offer({ ".env": content })).length));
     }

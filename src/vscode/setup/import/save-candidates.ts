@@ -1,4 +1,4 @@
-import { l10n } from "vscode";
+import { l10n, Uri, workspace } from "vscode";
 import { type Candidate, isSameAs } from "../../../connections/import/candidate";
 import { localUses, remarks } from "../../../connections/import/describe";
 import { freeName, isOwnScope, nested, type SettingsScope } from "../../../connections/profile";
@@ -32,7 +32,7 @@ export async function saveCandidates(
   environment?: string,
 ): Promise<void> {
   const own = profiles.all.find((profile) => profile.name === name && isOwnScope(profile.origin));
-  const [existing, origin] = [own?.connections ?? [], own?.origin ?? "user"];
+  const [existing, origin] = [own?.connections ?? [], own?.origin ?? chooseScope(picked, environment)];
   const candidates = picked.filter((candidate) => !existing.some((connection) => isSameAs(candidate, connection)));
   if (!candidates.length) return void inform(l10n.t("Already in the profile “{0}”.", name));
   const { additions } = append(readEntry(name, origin, environment), origin, candidates);
@@ -48,6 +48,12 @@ export async function saveCandidates(
   );
   const done = l10n.t("Imported into the profile “{0}”: {1}.", name, names);
   void inform(conflicts.length ? `${done} ${kept}` : done);
+}
+
+/** The scope of a new profile. An environment that the project's own files describe belongs to that project. */
+function chooseScope(candidates: readonly Candidate[], environment: string | undefined): SettingsScope {
+  const sources = candidates.flatMap((one) => one.sources);
+  return environment && sources.some(({ file }) => workspace.getWorkspaceFolder(Uri.file(file))) ? "project" : "user";
 }
 
 function append(
