@@ -1,8 +1,11 @@
 import type { SessionPool } from "../connections/session-pool";
 import { type Address, connectionAddress } from "../core/address";
+import { getOrCreate } from "../core/collections/group-by";
+import { OwnActionMarker } from "../features/lag/own-actions";
 import { attachFindings } from "../features/locks/attach-findings";
 import { applyToHealth, applyToHolds, applyToLag, applyToLocks } from "../features/rules/apply-policy";
 import { FindingPolicy } from "../features/rules/policy";
+import type { ActionLog } from "./action-log";
 import type { Consent } from "./consent";
 import type { ObserverHost } from "./host";
 import { HealthService } from "./monitors/health-service";
@@ -34,11 +37,12 @@ interface MonitorsParts {
   readonly pool: SessionPool;
   readonly profiles: Profiles;
   readonly consent: Consent;
+  readonly actions: ActionLog;
   /** Logs an error that no caller waits for. */
   report(error: unknown): void;
 }
 
-export function createMonitors({ host, pool, profiles, consent, report }: MonitorsParts): Monitors {
+export function createMonitors({ host, pool, profiles, consent, actions, report }: MonitorsParts): Monitors {
   const groups = host.historyFolder ? new StoredGroups({ folder: host.historyFolder, pool, report }) : undefined;
   const services = {
     health: new HealthService(pool, consent, report),
@@ -48,7 +52,12 @@ export function createMonitors({ host, pool, profiles, consent, report }: Monito
   };
   const readPolicy = () => new FindingPolicy(host.sources("findings").map(({ value }) => value));
   services.health.adjust = (snapshot) => applyToHealth(snapshot, readPolicy());
-  services.lag.adjust = (snapshot) => applyToLag(snapshot, readPolicy());
+  const markers = new WeakMap<object, OwnActionMarker>();
+  services.lag.adjust = (snapshot, connection) => {
+    const key = pool.historyKey(connection);
+    if (key) getOrCreate(markers, key, () => new OwnActionMarker()).mark(snapshot, actions.list(connection));
+    return applyToLag(snapshot, readPolicy());
+  };
   services.locks.adjust = (snapshot, connection) =>
     attachFindings(
       applyToLocks(snapshot, readPolicy()),

@@ -125,10 +125,10 @@ export class Observer extends Sessions {
 
   /** The monitors of health, lag and locks. Their code is loaded with the first call. */
   monitors(): Promise<Monitors> {
-    const { pool, profiles, consent, host } = this;
+    const { pool, profiles, consent, host, actions } = this;
     const report = (error: unknown) => host.log(withoutSecrets(errorMessage(error)), "error");
     this.loadedMonitors ??= import("./create-monitors").then(({ createMonitors }) =>
-      createMonitors({ host, pool, profiles, consent, report }),
+      createMonitors({ host, pool, profiles, consent, actions, report }),
     );
     return this.loadedMonitors;
   }

@@ -32,6 +32,7 @@ import type { ExportSource } from "../core/contract/transfer";
 import type { UsageStep } from "../core/contract/usage";
 import { Failure } from "../core/failure";
 import { type Text, text } from "../core/text";
+import { ActionLog } from "./action-log";
 
 const NO_PAGES = text("This connection has no such page.");
 
@@ -40,6 +41,8 @@ const NO_PAGES = text("This connection has no such page.");
  * necessary, has a deadline, and rejects with a `Failure`.
  */
 export class Sessions {
+  readonly actions = new ActionLog();
+
   constructor(protected readonly pool: SessionPool) {}
 
   connections(): readonly Connection[] {

@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { commands, type ExtensionContext, env, type LogOutputChannel, l10n, window, workspace } from "vscode";
 import {
   CONSENT_KEY,
+  HAS_CONNECTED_KEY,
   HISTORY_FOLDER,
   LOCK_HOLDS_KEY,
   OPEN_FINDINGS_KEY,
@@ -24,6 +25,7 @@ import { readSources, setProjectStore } from "./profiles/profile-settings";
 import { ProjectStore } from "./profiles/project-store";
 import { Secrets } from "./profiles/secrets";
 import { SECTION, settings } from "./settings";
+import { ContextFlag } from "./status-item";
 import { Badges } from "./tree/badges";
 import type { Menus } from "./tree/lost-rows";
 import { MaximizedView } from "./tree/maximized-view";
@@ -54,6 +56,8 @@ export interface Services {
   readonly badges: Badges;
   readonly menuRows: MenuRows;
   readonly maximized: MaximizedView;
+  /** Whether a connection has ever been opened in this workspace. Until then, nothing is shown unasked. */
+  hasConnected(): boolean;
 }
 
 const loadEditorAccess = async () => (await import("./access/editor-access")).editorAccess;
@@ -99,7 +103,17 @@ export function createServices(context: ExtensionContext): Services {
     loadKerberos: () => loadKerberos(env.appRoot),
   });
   const { profiles, consent } = observer;
+  const hasConnected = () => context.workspaceState.get(HAS_CONNECTED_KEY) === true;
+  const connectedFlag = new ContextFlag("hasConnected");
+  connectedFlag.set(hasConnected());
   context.subscriptions.push(
+    {
+      dispose: observer.onDidChangeState((connection) => {
+        if (observer.state(connection).state !== "connected" || hasConnected()) return;
+        void context.workspaceState.update(HAS_CONNECTED_KEY, true);
+        connectedFlag.set(true);
+      }),
+    },
     { dispose: project.onDidChangeProfile(() => profiles.reload()) },
     workspace.onDidChangeConfiguration((event) => {
       if (["profiles", "decode"].some((name) => event.affectsConfiguration(`${SECTION}.${name}`))) profiles.reload();
@@ -125,6 +139,7 @@ export function createServices(context: ExtensionContext): Services {
     decoded,
     following,
     openingTabs,
+    hasConnected,
     wantedRows: new WantedRows(),
     badges: new Badges(systemClock),
     maximized: new MaximizedView(),

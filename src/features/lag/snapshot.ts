@@ -140,6 +140,8 @@ export interface GroupLag extends Leveled {
   cause?: LagCause;
   /** What was checked, if no cause was found. */
   checked?: LagChecks;
+  /** What the user did in this window to cause the verdict. The editor then raises no alert. Programs do not get it. */
+  readonly ownAction?: "stop" | "edit";
 }
 
 /**

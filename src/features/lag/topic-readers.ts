@@ -52,6 +52,7 @@ function narrowToTopic(group: GroupLag, topic: string): GroupLag | undefined {
     sample: { ...group.sample, partitions: samples },
     verdict,
     level: verdict.state === group.verdict.state ? group.level : undefined,
+    ownAction: verdict.state === group.verdict.state ? group.ownAction : undefined,
     isRestarting: group.isRestarting,
     ...(group.malformed?.topic === topic && { malformed: group.malformed }),
     lag: {

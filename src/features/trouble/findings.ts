@@ -67,6 +67,7 @@ function judgeGroup(group: GroupLag): TroubleFinding[] {
   const { id } = group.sample;
   const { state, stalledFor, isLowerBound } = group.verdict;
   if (getDeadLetters(group)) return applyLevel(id, "STOPPED", group).map((one) => ({ ...one, state: "deadLetters" }));
+  if (group.ownAction) return [];
   if (state === "STALLED" && stalledFor && !isLowerBound)
     return applyLevel(id, state, group).map((one) => ({ ...one, stalledFor }));
   if (isRuled(state)) return applyLevel(id, state, group);

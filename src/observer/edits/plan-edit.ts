@@ -42,12 +42,14 @@ export function guardApply(
 ): EditPlan["apply"] {
   return async (progress, signal, copy) => {
     if (requireEditable(sessions, at) !== planned) throw profileChanged(planned.profile.name);
+    const startedAt = Date.now();
     const outcome = await apply(progress, signal, copy).catch((error: unknown) => {
       // A changed profile closes its session, which an edit that waits takes for a fault of the server.
       const wasClosed = isUnanswered(error) && !(isFailure(error) && error.unconfirmed);
       if (wasClosed && sessions.connection(at) !== planned) throw profileChanged(planned.profile.name);
       return unconfirmedOutcome(error, at);
     });
+    sessions.actions.addEdit(planned.system, outcome, startedAt);
     const { rest } = outcome;
     return { ...outcome, ...(rest && { rest: guardPlan(sessions, at, planned, rest) }) };
   };

@@ -16,3 +16,12 @@ export function readDebugMessage(message: unknown): SessionEvent | undefined {
   if (type === "response" && (command === "launch" || command === "attach") && success === false) return "failed";
   return undefined;
 }
+
+/** Whether a message says that the editor stops the program, or that the program has exited. */
+export function readSessionEnd(message: unknown): "stopped" | "exited" | undefined {
+  if (!isRecord(message)) return undefined;
+  const { type, event, command } = message;
+  if (type === "request" && (command === "terminate" || command === "disconnect")) return "stopped";
+  if (type === "event" && (event === "terminated" || event === "exited")) return "exited";
+  return undefined;
+}

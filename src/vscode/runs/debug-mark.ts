@@ -18,6 +18,7 @@ export async function saveFirstCheckpoint(
   { services, changes }: RunHost,
   places = listRunPlaces(services),
 ): Promise<void> {
+  if (places.length === 0) return;
   try {
     await (await changes.loadCheckpoints()).saveFirst(places);
   } catch (error) {
@@ -48,42 +49,26 @@ export async function markForLaunch(
   return mark !== undefined;
 }
 
-/** How long a launch waits for an answer. A notification can be overlooked, or hidden by Do Not Disturb. */
-const OFFER_SECONDS = 15;
-
-/**
- * Offers the setting at each launch until the user has answered, unless it has a value. Resolves when the launch may
- * continue.
- */
+/** Offers the setting once in a workspace, unless it has a value. */
 export async function offerMarkOnDebug(host: RunHost): Promise<void> {
-  const { extension, services } = host;
-  const { workspaceState, globalState } = extension;
+  const { workspaceState, globalState } = host.extension;
   const isDecided = readChosenValue(MARK_ON_DEBUG) ?? globalState.get(MARK_OFFERED_KEY);
   if (isDecided || workspaceState.get(MARK_OFFERED_KEY) || listMarkableProfiles(host).length === 0) return;
+  await workspaceState.update(MARK_OFFERED_KEY, true);
 
-  const [accept, no, never] = [l10n.t("Show Changes of Each Run"), l10n.t("No"), l10n.t("Don't Ask Again")];
+  const [accept, never] = [l10n.t("Show Changes of Each Run"), l10n.t("Don't Ask Again")];
   const checkpoint =
     readChosenValue(CHECKPOINT_BEFORE_FIRST_RUN) !== false &&
     promiseCheckpoint(listMarkableProfiles(host).flatMap(({ connections }) => connections));
   const question = [
     l10n.t(
-      "Show what this run changes on your servers? Cluster Observer then reads them for up to 3 seconds before each run.",
+      "Show what your next runs change on your servers? Cluster Observer then reads them for up to 3 seconds before each run.",
     ),
     ...(checkpoint ? [localize(checkpoint)] : []),
-    l10n.t("Without an answer, the program starts in {0} seconds.", OFFER_SECONDS),
   ].join(" ");
-  const { promise: released, resolve: release } = Promise.withResolvers<void>();
-  const timer = setTimeout(release, OFFER_SECONDS * 1_000);
-  inform(question, accept, no, never)
-    .then(async (answer) => {
-      clearTimeout(timer);
-      if (answer === no) await workspaceState.update(MARK_OFFERED_KEY, true);
-      if (answer === never) await globalState.update(MARK_OFFERED_KEY, true);
-      if (answer === accept) await enableMarkOnDebug(host);
-    })
-    .catch((error: unknown) => void report(error, services.log))
-    .finally(release);
-  return released;
+  const answer = await inform(question, accept, never);
+  if (answer === never) await globalState.update(MARK_OFFERED_KEY, true);
+  if (answer === accept) await enableMarkOnDebug(host);
 }
 
 /** Turns on marks before each run, and the checkpoint before the first, if there can be one and it is not turned off. */

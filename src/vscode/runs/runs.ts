@@ -8,6 +8,7 @@ import { report } from "../notifications";
 import { settings } from "../settings";
 import { DebugLaunches } from "./last-run";
 import type { RunHost } from "./run-host";
+import { watchStoppedRuns } from "./stopped-runs";
 
 /** Connects the window's mark with the debugger, tasks and the status bar. What marks is loaded on first use. */
 export function registerRuns(host: RunHost): Disposable[] {
@@ -30,15 +31,11 @@ export function registerRuns(host: RunHost): Disposable[] {
     },
     systemClock,
   );
-  /** The open offer, for which all members of a compound wait. */
-  let offering: Promise<unknown> | undefined;
-  const offer = () => {
-    offering ??= loadMarking()
+  const offerAfterRun = ({ parentSession }: DebugSession): void => {
+    if (parentSession || isOn() || !services.hasConnected()) return;
+    loadMarking()
       .then(({ offerMarkOnDebug }) => offerMarkOnDebug(host))
-      .catch(reportError)
-      .finally(() => {
-        offering = undefined;
-      });
+      .catch(reportError);
   };
   let launches: DebugLaunches | undefined;
   const rememberLaunch = (session: DebugSession): void => {
@@ -54,9 +51,7 @@ export function registerRuns(host: RunHost): Disposable[] {
     runs,
     debug.registerDebugConfigurationProvider("*", {
       // Called before the preLaunchTask, during which the code can load.
-      async resolveDebugConfiguration(_, configuration) {
-        if (!isOn() && !debug.activeDebugSession && services.profiles.all.length > 0) offer();
-        await offering;
+      resolveDebugConfiguration(_, configuration) {
         if (isOn()) Promise.all([loadMarking(), changes.load().then((mark) => mark.stopWatching())]).catch(reportError);
         return configuration;
       },
@@ -78,6 +73,8 @@ export function registerRuns(host: RunHost): Disposable[] {
       },
     }),
     debug.onDidTerminateDebugSession(({ id }) => runs.ended(id)),
+    debug.onDidTerminateDebugSession(offerAfterRun),
+    ...watchStoppedRuns((startedAt) => services.observer.actions.addStop(startedAt)),
     ...register(services, {
       showChangesOfEachRun: async () => (await loadMarking()).enableMarkOnDebug(host),
       runTaskAndShowChanges: async (name?: unknown) => (await import("./run-task")).runTaskAndShowChanges(host, name),

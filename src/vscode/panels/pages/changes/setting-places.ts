@@ -10,13 +10,13 @@ import { settings } from "../../../settings";
  * The places of the setting that may be marked. The others get a brief message and no error, since a project's settings
  * may name a profile that only some of its developers have.
  */
-export function listRunPlaces({ observer, log }: Services): readonly Address[] {
+export function listRunPlaces({ observer, log, hasConnected }: Services): readonly Address[] {
   return settings.markOnDebug().flatMap((entry) => {
     const place = readRunPlace(observer, entry);
     if (!isFailure(place)) return place;
     const message = l10n.t("Not marked: {0}", explain(place));
     log.warn(message);
-    confirmDone(message);
+    if (hasConnected()) confirmDone(message);
     return [];
   });
 }

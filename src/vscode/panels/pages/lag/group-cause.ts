@@ -26,7 +26,7 @@ const WATCH = { id: "watch", label: text("Notify Me When It Recovers") };
 export function explainVerdict(group: GroupLag, actions: readonly string[], getRecord?: GetRecord): Cause {
   const { sample, verdict } = group;
   const { link } = sample;
-  const advice = chooseAdvice(group);
+  const advice = group.ownAction ? undefined : chooseAdvice(group);
   return {
     finding: headline(group),
     tone: sample.failure ? "error" : groupTone(group),

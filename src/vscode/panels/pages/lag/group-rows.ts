@@ -92,10 +92,16 @@ export function groupRow(group: GroupLag, reader: LocaleContext, actions: readon
   };
 }
 
-/** The verdict of a group, after its reason if that is a halted connector. */
+const OWN_ACTIONS = {
+  stop: text("Its consumer left when you stopped a program in this window."),
+  edit: text("You changed its offsets in this window."),
+};
+
+/** The verdict of a group, after its reason if that is the user's own action or a halted connector. */
 export function headline(group: GroupLag): Text {
   const letters = getDeadLetters(group);
   if (letters) return explainDeadLetters(letters);
+  if (group.ownAction) return joinSentences(OWN_ACTIONS[group.ownAction], formatVerdict(group));
   const { halt, name = "" } = group.sample.connector ?? {};
   if (!halt) return formatVerdict(group);
   const reason =

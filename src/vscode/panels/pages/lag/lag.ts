@@ -76,7 +76,7 @@ export function activateLag(context: FeatureContext, service: LagService, linked
         const { sample, verdict } = group;
         const { state } = verdict;
         const notice = buildNotice(told, state);
-        if (!notice) return undefined;
+        if (!notice || group.ownAction) return undefined;
         const name = verbatim(groupName(sample));
         const why = describeFinding(group);
         const isWarning = notice.kind === "trouble";

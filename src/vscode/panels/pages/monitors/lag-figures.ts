@@ -92,10 +92,11 @@ const MEASURING: StateWord = { word: text("Measuring"), tone: "muted" };
 
 export const stateWord = (verdict: Verdict): StateWord => (isMeasuring(verdict) ? MEASURING : VERDICT[verdict.state]);
 
-export const groupTone = (group: GroupLag): Tone =>
-  group.malformed && group.verdict.state === "SILENT"
-    ? "warning"
-    : chooseTone(group, VERDICT[group.verdict.state].tone);
+export function groupTone(group: GroupLag): Tone {
+  if (group.ownAction) return "muted";
+  if (group.malformed && group.verdict.state === "SILENT") return "warning";
+  return chooseTone(group, VERDICT[group.verdict.state].tone);
+}
 
 /** The verdict is about waiting jobs. A queue with failed ones needs attention even if it keeps up. */
 export function rowTone(group: GroupLag): Tone {
