@@ -132,14 +132,19 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     const item = buildTreeItem(row, (parent) => this.look(connectionOf(parent)), extra);
     const id = item.id ?? rowId(row);
     if (this.badges.get(id)) addBadge(item, id);
-    if (item.collapsibleState && (this.isRestored(row) || this.autoExpansion.isExpanded(row)))
+    if (item.collapsibleState && (this.wasExpanded(row) || this.autoExpansion.isExpanded(row)))
       item.collapsibleState = TreeItemCollapsibleState.Expanded;
     if (item.id) item.id += this.autoExpansion.getIdSuffix(row);
     return item;
   }
 
+  /** Whether the user has left a row expanded. VS Code forgets that when it repaints a collapsed row above it. */
+  wasExpanded(row: Row): boolean {
+    return (isParent(row) && this.branches.get(row)?.unfolded) || this.isRestored(row);
+  }
+
   /** Whether a row starts expanded because it was before the reload. */
-  isRestored(row: Row): boolean {
+  private isRestored(row: Row): boolean {
     if (!this.expandedRows.wasExpanded(rowId(row))) return false;
     const connection = connectionOf(row);
     if (!this.initial.has(connection) || this.isProduction(connection)) return false;
@@ -168,10 +173,15 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
 
   async resolveTreeItem(item: TreeItem, row: Row, token: CancellationToken): Promise<TreeItem> {
     this.ages.setTooltip(row);
-    this.live.setTooltip(row);
+    this.keepInPlace(row);
     if (row.type !== "note")
       item.tooltip = await buildTooltip(row, this.sessions, toAbortSignal(token), (node) => this.overlay.facts(node));
     return item;
+  }
+
+  /** Briefly delays the updates that could move the row under the pointer, which may be another system's. */
+  keepInPlace(row: Row): void {
+    this.live.setTooltip(row);
   }
 
   setVisible(visible: boolean): void {

@@ -24,7 +24,7 @@ import {
 
 /** Milliseconds without a confirmation after which rows show their age. */
 export const STALE_MS = 20_000;
-/** Milliseconds for which a tooltip delays the repaint that would close it. */
+/** Milliseconds for which a tooltip delays the repaint that would close it, or move its row. */
 export const TOOLTIP_DELAY_MS = 5_000;
 
 /** The oldest of some visible rows. */
@@ -192,7 +192,8 @@ export class LiveRows {
     const { changes, tooltip, context } = this;
     const changed = changes.listChanged();
     const rows = [...changes.outdated, ...changed];
-    this.isDelayed = tooltip !== undefined && rows.some((row) => isWithin(tooltip.row, row));
+    const mayMoveRows = changes.outdated.size > 0;
+    this.isDelayed = tooltip !== undefined && (mayMoveRows || rows.some((row) => isWithin(tooltip.row, row)));
     if (this.isDelayed) return;
     this.changes = new RowChanges();
     if (rows.length === 0) return;

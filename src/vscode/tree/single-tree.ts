@@ -102,13 +102,15 @@ export class SingleTree implements TreeDataProvider<AnyRow>, Disposable {
     // Menus cannot tell the system from the view here.
     item.contextValue += ` system:${view.system.id}`;
     // The rows of one system would push the others out of sight.
-    if (row.type === "connection" && !view.tree.isRestored(row) && this.services.observer.connections().length > 1)
+    if (row.type === "connection" && !view.tree.wasExpanded(row) && this.services.observer.connections().length > 1)
       item.collapsibleState = TreeItemCollapsibleState.Collapsed;
     return item;
   }
 
   resolveTreeItem(item: TreeItem, row: AnyRow, token: CancellationToken): TreeItem | Promise<TreeItem> {
-    return (isRow(row) && this.findView(row)?.tree.resolveTreeItem(item, row, token)) || item;
+    if (!isRow(row)) return item;
+    for (const { tree } of this.views) tree.keepInPlace(row);
+    return this.findView(row)?.tree.resolveTreeItem(item, row, token) ?? item;
   }
 
   private get hasProfileRows(): boolean {

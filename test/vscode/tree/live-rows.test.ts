@@ -279,6 +279,16 @@ describe("a tree that follows its server", () => {
     }
     assert.deepEqual([repaints[5], repaints[9]], [0, 1]);
   });
+
+  it("delays a new row that could move the one under the pointer, also in another connection", async () => {
+    const { server, live, view, clock } = await openTree("a");
+    server.set("b", count(1));
+    live.setTooltip({ ...top });
+    await clock.pass(4_900);
+    assert.equal(view.repainted.length, 0);
+    await clock.pass(100);
+    assert.equal(view.repainted.length, 1);
+  });
 });
 
 describe("a tree that does not follow its server", () => {
