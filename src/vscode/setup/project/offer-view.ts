@@ -1,45 +1,27 @@
-import {
-  commands,
-  type Disposable,
-  EventEmitter,
-  l10n,
-  type TreeItem,
-  TreeItemCheckboxState,
-  type TreeView,
-  Uri,
-  window,
-  workspace,
-} from "vscode";
+import { commands, type Disposable, l10n, Uri, window, workspace } from "vscode";
 import type { Candidate } from "../../../connections/import/candidate";
 import { listEnvironments, type ProjectEnvironment } from "../../../connections/import/environments";
 import type { Skipped } from "../../../connections/import/scan";
 import { acceptOffer } from "../../../connections/project/accept-offer";
 import { forgetRefusals, type OfferedServer, planOffer } from "../../../connections/project/offer";
-import { same } from "../../../core/collections/same";
 import type { Connection } from "../../../core/contract/system";
 import { systems } from "../../../systems/index";
 import { explain, inform } from "../../notifications";
 import type { Services } from "../../services";
 import { SECTION } from "../../settings";
-import { guardFirstLoad } from "../../tree/first-load";
 import { suggestProfileName } from "../import/pick-profile";
 import { reportSkipped } from "../import/report-skipped";
 import { saveCandidates } from "../import/save-candidates";
 import { buildOfferRows, describeOffer, type ShownOffer } from "./offer-rows";
+import { OFFER_VIEW, OfferTree } from "./offer-tree";
 import { ProjectFiles } from "./project-files";
-
-const VIEW = `${SECTION}.offerView`;
 
 /** The view “This Project”, which exists while the project's files name servers to connect to. It contacts none of them. */
 export class OfferView implements Disposable {
-  private readonly changed = new EventEmitter<undefined>();
+  private readonly tree = new OfferTree();
   private readonly files = new ProjectFiles(() => this.refresh());
-  private readonly view: TreeView<TreeItem>;
   private readonly subscriptions: readonly Disposable[];
   private offer: ShownOffer = { servers: [], unpublished: [], environments: [] };
-  /** The keys of the environments that the user has checked. */
-  private readonly checked = new Set<string>();
-  private rows: TreeItem[] = [];
   private queue: Promise<unknown> = Promise.resolve();
   private isDisposed = false;
 
@@ -47,19 +29,8 @@ export class OfferView implements Disposable {
     private readonly services: Services,
     private readonly isSidebarVisible: () => boolean,
   ) {
-    this.view = window.createTreeView(VIEW, {
-      treeDataProvider: guardFirstLoad<TreeItem>({
-        getChildren: () => this.rows,
-        getTreeItem: (row) => row,
-        onDidChangeTreeData: this.changed.event,
-      }),
-    });
     this.subscriptions = [
-      this.view.onDidChangeVisibility(() => this.refresh()),
-      this.view.onDidChangeCheckboxState(({ items }) => {
-        for (const [{ id = "" }, state] of items)
-          this.checked[state === TreeItemCheckboxState.Checked ? "add" : "delete"](id);
-      }),
+      this.tree.view.onDidChangeVisibility(() => this.refresh()),
       window.onDidChangeWindowState(({ focused }) => focused && this.refresh()),
       { dispose: services.profiles.onDidChange(() => this.refresh()) },
     ];
@@ -67,7 +38,7 @@ export class OfferView implements Disposable {
 
   /** Nobody has asked for this, so a failure is only logged. */
   refresh(): void {
-    if (this.isDisposed || !workspace.isTrusted || !(this.view.visible || this.isSidebarVisible())) return;
+    if (this.isDisposed || !workspace.isTrusted || !(this.tree.view.visible || this.isSidebarVisible())) return;
     this.enqueue(() => this.plan()).catch(
       (error: unknown) => this.isDisposed || this.services.log.warn(explain(error)),
     );
@@ -80,7 +51,7 @@ export class OfferView implements Disposable {
     return this.enqueue(async () => {
       const servers = this.offer.servers.filter(({ key }) => seen.has(key));
       const environments = this.offer.environments.filter(({ key }) => seen.has(key));
-      const wanted = environments.filter(({ key }) => this.checked.has(key));
+      const wanted = environments.filter(({ key }) => this.tree.checked.has(key));
       if (!servers.length && !wanted.length) {
         if (environments.length) void inform(l10n.t("Check the environments to connect to."));
         return [];
@@ -130,7 +101,7 @@ export class OfferView implements Disposable {
       await project.update(forgetRefusals(project.state, observer.connections(), systems));
       void reportSkipped(this.services, await this.enqueue(() => this.plan()));
     }
-    if (this.rows.length) return commands.executeCommand(`${VIEW}.focus`);
+    if (!this.tree.isEmpty) return commands.executeCommand(`${OFFER_VIEW}.focus`);
     const why = workspace.isTrusted
       ? l10n.t("No further local servers were found in this project's files.")
       : l10n.t("In Restricted Mode, no servers are offered. Trust this workspace, or select them yourself.");
@@ -161,23 +132,16 @@ export class OfferView implements Disposable {
   private async show(offer: ShownOffer): Promise<void> {
     if (this.isDisposed) return;
     const profile = this.services.profiles.all.find(({ origin }) => origin === "project");
-    for (const key of this.checked) if (!offer.environments.some((one) => one.key === key)) this.checked.delete(key);
     const name = profile?.name ?? suggestProfileName(findFolder(offer.servers[0]?.candidate));
-    const rows = buildOfferRows(offer, this.checked, name);
+    const rows = buildOfferRows(offer, this.tree.checked, name);
     this.offer = offer;
-    this.view.message = describeOffer(offer, profile);
-    // VS Code can lose a click on a row that it is redrawing.
-    if (!same(rows.map(listTexts), this.rows.map(listTexts))) {
-      this.rows = rows;
-      this.changed.fire(undefined);
-    }
     void commands.executeCommand("setContext", `${SECTION}.offersServers`, offer.servers.length > 0);
-    await commands.executeCommand("setContext", `${SECTION}.hasOffer`, rows.length > 0);
+    await this.tree.show(rows, describeOffer(offer, profile));
   }
 
   dispose(): void {
     this.isDisposed = true;
-    for (const one of [...this.subscriptions, this.files, this.view, this.changed]) one.dispose();
+    for (const one of [...this.subscriptions, this.files, this.tree]) one.dispose();
   }
 }
 
@@ -185,5 +149,3 @@ function findFolder(candidate: Candidate | undefined) {
   const file = candidate?.sources[0]?.file;
   return file === undefined ? undefined : workspace.getWorkspaceFolder(Uri.file(file));
 }
-
-const listTexts = ({ id, label, description, tooltip }: TreeItem): unknown[] => [id, label, description, tooltip];
