@@ -190,7 +190,7 @@ describe("trees beside a running program, without Refresh", () => {
     await workbench.panelFrame().locator(".block-card", { hasText: "card declined" }).waitFor();
     await workbench.picture("overview-rows");
     await workbench.resetViews();
-    await workbench.setUserSetting("clusterObserver.singleTree", undefined);
+    await workbench.setUserSetting("clusterObserver.singleTree", true);
     await workbench.runCommand("View: Close All Editors");
   });
 
