@@ -107,7 +107,7 @@ function buildEnvironmentRow({ key, name, candidates }: ProjectEnvironment, isCh
     label: name,
     description: `${[...labels].join(", ")} · ${candidates.map(candidateLabel).join(", ")}`,
     checkboxState: isChecked ? TreeItemCheckboxState.Checked : TreeItemCheckboxState.Unchecked,
-    tooltip: [l10n.t("If checked, it gets a read-only profile in your user settings."), ...lines].join("\n"),
+    tooltip: [l10n.t("If checked, it gets a read-only profile for this project only."), ...lines].join("\n"),
     command: files[0] && buildOpenCommand(files[0].file),
   };
 }

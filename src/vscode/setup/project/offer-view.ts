@@ -3,7 +3,7 @@ import type { Candidate } from "../../../connections/import/candidate";
 import { listEnvironments, type ProjectEnvironment } from "../../../connections/import/environments";
 import type { Skipped } from "../../../connections/import/scan";
 import { acceptOffer } from "../../../connections/project/accept-offer";
-import { forgetRefusals, type OfferedServer, planOffer } from "../../../connections/project/offer";
+import { followsFiles, forgetRefusals, type OfferedServer, planOffer } from "../../../connections/project/offer";
 import type { Connection } from "../../../core/contract/system";
 import { systems } from "../../../systems/index";
 import { explain, inform } from "../../notifications";
@@ -74,7 +74,7 @@ export class OfferView implements Disposable {
     for (const { replaces } of servers) if (replaces) await observer.disconnect(replaces);
     await this.show({ ...this.offer, servers: [] });
     await project.update(saved);
-    return observer.connections().filter((one) => one.isOfProject && names.includes(one.name));
+    return observer.connections().filter((one) => followsFiles(one, project.state) && names.includes(one.name));
   }
 
   /** Its servers may be anywhere, so it takes the way of an import, which asks before they get the user's credentials. */
@@ -131,7 +131,8 @@ export class OfferView implements Disposable {
 
   private async show(offer: ShownOffer): Promise<void> {
     if (this.isDisposed) return;
-    const profile = this.services.profiles.all.find(({ origin }) => origin === "project");
+    const { profiles, project } = this.services;
+    const profile = profiles.all.find(({ name }) => name === project.state.profile?.name);
     const name = profile?.name ?? suggestProfileName(findFolder(offer.servers[0]?.candidate));
     const rows = buildOfferRows(offer, this.tree.checked, name);
     this.offer = offer;
