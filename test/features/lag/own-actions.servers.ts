@@ -42,7 +42,7 @@ describe("edits of a group's offsets", () => {
         assert.deepEqual([await countAlerts(own), await countAlerts(other)], [0, 1]);
       }
       const { groups } = await createApi(own, TEXT_ADDRESSES).lag(formatAddress(group));
-      assert.match(JSON.stringify(groups[0]?.verdict.state), /STOPPED|REWOUND/);
+      assert.match(`${groups[0]?.verdict.state}`, /STOPPED|REWOUND/);
     } finally {
       undos.close();
       await Promise.all([own.dispose(), other.dispose(), tools.cleanUp()]);
