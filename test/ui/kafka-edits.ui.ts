@@ -53,11 +53,7 @@ describe("edits of Kafka in the workbench", () => {
       { name: "shop", access: "edit", production: true, connections },
     ];
     const settings = { "clusterObserver.profiles": profiles };
-    workbench = await useSharedWindow({
-      // VS Code's default, under which the question beside a review must stay open.
-      settings: { ...settings, "workbench.quickOpen.closeOnFocusLost": true },
-      viewport: { width: 1440, height: 900 },
-    });
+    workbench = await useSharedWindow({ settings, viewport: { width: 1440, height: 900 } });
     view = await workbench.view("Kafka", { alone: true });
   });
 

@@ -22,11 +22,16 @@ const buildProfiles = (port: number) => [
   },
 ];
 
-describe("the views of the sidebar", () => {
+describe("the separate views of the sidebar", () => {
   let workbench: SharedWorkbench;
 
   before(async () => {
-    workbench = await useSharedWindow({ settings: { "clusterObserver.profiles": buildProfiles(await freePort()) } });
+    // This file is about the layout that users can choose instead of the single tree.
+    const settings = {
+      "clusterObserver.singleTree": false,
+      "clusterObserver.profiles": buildProfiles(await freePort()),
+    };
+    workbench = await useSharedWindow({ settings });
   });
 
   afterEach(screenshotOnFailure(() => workbench));
@@ -45,7 +50,7 @@ describe("the views of the sidebar", () => {
   it("are those of the systems that the profiles have connections to", async () => {
     await workbench.showContainer();
     await shows("Profiles", "Redis", "Kafka", "Memcached", "ZooKeeper");
-    await (await workbench.view("Kafka")).find(["local"]);
+    await (await workbench.separateView("Kafka")).find(["local"]);
     assert.equal(await workbench.page.locator(".sidebar .welcome-view-content .monaco-button").count(), 0);
     await workbench.picture("four-systems");
   });
@@ -61,14 +66,14 @@ describe("the views of the sidebar", () => {
       await shows("Profiles", title);
       await eventually(async () => assert.ok(Math.min(...(await measure())) > 400));
     };
-    await (await workbench.view("Redis")).press("Maximize View");
+    await (await workbench.separateView("Redis")).press("Maximize View");
     await hasRoom("Redis");
     await workbench.picture("maximized");
-    await (await (await workbench.view("Profiles")).row("local", "Kafka")).locator(".label-name").click();
+    await (await (await workbench.separateView("Profiles")).row("local", "Kafka")).locator(".label-name").click();
     await hasRoom("Kafka");
-    await (await workbench.view("Kafka")).press("Restore Views");
+    await (await workbench.separateView("Kafka")).press("Restore Views");
     await eventually(async () => assert.deepEqual(await measure(), before));
-    await (await workbench.view("Redis")).find(["local"]);
+    await (await workbench.separateView("Redis")).find(["local"]);
   });
 
   it("leave the palette's Clear Filter and Refresh to a data file that has the focus", async () => {
@@ -93,10 +98,10 @@ describe("the views of the sidebar", () => {
       workbench.page.locator('.sidebar .pane-header[aria-expanded="true"] h3.title').allTextContents();
     const are = (...titles: string[]) => eventually(`${titles}`, expanded, (now) => `${now}` === `${titles}`);
     await are("Profiles", "Redis", "Kafka", "Memcached", "ZooKeeper");
-    await workbench.view("Kafka", { alone: true });
-    await workbench.view("Profiles");
+    await workbench.separateView("Kafka", { alone: true });
+    await workbench.separateView("Profiles");
     await workbench.restartExtension();
-    await (await workbench.view("Profiles")).find(["local", "ZooKeeper"]);
+    await (await workbench.separateView("Profiles")).find(["local", "ZooKeeper"]);
     await are("Profiles", "Kafka");
   });
 
@@ -145,7 +150,7 @@ describe("the views of the sidebar", () => {
   });
 
   it("can be shown by hand", async () => {
-    await (await workbench.view("Profiles")).titleMenu("Show View…");
+    await (await workbench.separateView("Profiles")).titleMenu("Show View…");
     await workbench.quickInput.pick("HDFS");
     await shows("Profiles", "HDFS", "Redis", "Kafka", "Memcached", "ZooKeeper");
     const add = workbench.page.locator(".sidebar .welcome-view-content .monaco-button");
@@ -158,7 +163,7 @@ describe("the views of the sidebar", () => {
   });
 
   it("offer to copy a workspace's profile to the user settings for editing", async () => {
-    const view = await workbench.view("Profiles", { alone: true });
+    const view = await workbench.separateView("Profiles", { alone: true });
     const file = join(WORKSPACE, ".vscode", "settings.json");
     const connections = [{ system: "redis", url: `redis://localhost:${await freePort()}` }];
     mkdirSync(dirname(file), { recursive: true });
