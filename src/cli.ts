@@ -1,5 +1,6 @@
 // The entry point of the program `cluster-observer`, built as dist/cli.js. It connects `main` to the process.
 
+import "./core/built-ins";
 import { constants } from "node:os";
 import { EXIT } from "./cli/exit-codes";
 import { flush } from "./cli/io";

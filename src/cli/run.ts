@@ -24,7 +24,7 @@ import { withBufferRoom, withYoungLimit } from "./young-generation";
 
 /** How long the end of the program waits for its connections to close. */
 const CLOSE_TIMEOUT_MS = 1_000;
-const MIN_NODE = "22.15";
+const MIN_NODE = "20.19";
 /** The commands that keep or move millions of items. They give up some speed for a lower peak of memory. */
 const MEMORY_LIMITED: ReadonlySet<CommandName> = new Set(["changes", "export", "import"]);
 

@@ -1,10 +1,4 @@
-import {
-  createSecureContext,
-  getCACertificates,
-  rootCertificates,
-  type SecureContext,
-  type SecureContextOptions,
-} from "node:tls";
+import { createSecureContext, rootCertificates, type SecureContext, type SecureContextOptions } from "node:tls";
 import { getOrCreate } from "../../core/collections/group-by";
 import type { TlsSettings } from "../../core/contract/server";
 import type { SessionContext } from "../../core/contract/system";
@@ -15,6 +9,7 @@ import { adaptToBoringSsl, IS_BORINGSSL } from "./boringssl";
 import { invalid, listCertificateFiles, readCertificateFile } from "./certificate-file";
 import { type ClientIdentity, chooseIdentity } from "./client-identity";
 import type { FileContents } from "./file-contents";
+import { listNodeAuthorities } from "./node-authorities";
 
 export interface LoadedTls {
   readonly context: SecureContext;
@@ -82,7 +77,6 @@ function throwMismatch(keyField: string, certificateField: string): never {
   );
 }
 
-/** "default" has Node's public authorities and NODE_EXTRA_CA_CERTS. */
 const listMachineAuthorities = (system: readonly string[]): string[] => [
-  ...new Set([...getCACertificates("default"), ...system].map((pem) => pem.trim())),
+  ...new Set([...listNodeAuthorities(), ...system].map((pem) => pem.trim())),
 ];

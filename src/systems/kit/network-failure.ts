@@ -1,9 +1,19 @@
+import { getCACertificates } from "node:tls";
 import { formatMapping, withMapping } from "../../core/address-mapping";
 import { clip, shown } from "../../core/bytes";
 import type { Server } from "../../core/contract/server";
 import { Failure, type FailureCode, type FailureParts, isFailure } from "../../core/failure";
 import { withoutSecrets } from "../../core/secrets/known-secrets";
-import { type AddressMapping, advise, type Message, type Text, text, type Verbatim, verbatim } from "../../core/text";
+import {
+  type AddressMapping,
+  advise,
+  joinSentences,
+  type Message,
+  type Text,
+  text,
+  type Verbatim,
+  verbatim,
+} from "../../core/text";
 import { nameField } from "../../core/wording/advice";
 import { formatHostPort, isLoopback, parseHostPort } from "./fields";
 
@@ -202,10 +212,7 @@ export function explainFault(
       return say(
         "tls",
         text("The certificate of {0} was issued by an authority that is not trusted here.", server),
-        text(
-          "If you use a private CA, set its PEM file in the field “{0}”. It must contain the root, and any intermediate certificate that the server does not send.",
-          ca,
-        ),
+        adviseAuthority(ca),
         ca,
       );
     case "expired":
@@ -404,3 +411,12 @@ const textOfError = (error: unknown): string =>
 
 const has = <K extends string>(error: unknown, name: K): error is Record<K, unknown> =>
   typeof error === "object" && error !== null && name in error;
+
+function adviseAuthority(ca: string): Text {
+  const advice = text(
+    "If you use a private CA, set its PEM file in the field “{0}”. It must contain the root, and any intermediate certificate that the server does not send.",
+    ca,
+  );
+  if (typeof getCACertificates === "function") return advice;
+  return joinSentences(advice, text("The operating system's authorities need Node.js 22.15 or later."));
+}

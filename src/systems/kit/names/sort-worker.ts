@@ -1,3 +1,4 @@
+import "../../../core/built-ins";
 import { parentPort } from "node:worker_threads";
 import { perform, type SortTask } from "./sort-tasks";
 
