@@ -111,6 +111,7 @@ const ORDERS: Record<string, FolderOrder> = {
   "vscode/panels/pages/search": { levels: [["reading"], ["rows"], ["actions"], ["page"], ["kinds"]] },
   observer: {
     levels: [
+      ["action-log.ts"],
       ["host.ts", "known-names.ts", "local-files", "sessions.ts"],
       ["consent.ts", "decoding", "live", "profiles.ts", "stream-bytes.ts", "tables"],
       ["monitors"],

@@ -2,6 +2,7 @@ import { once } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseAddress } from "../core/address";
 import { errorMessage, hasCode, isFailure } from "../core/failure";
+import { isNodeBefore } from "../core/node-version";
 import { withoutSecrets } from "../core/secrets/known-secrets";
 import type { Observer } from "../observer/observer";
 import { InvalidOption } from "../observer/operations/input";
@@ -61,7 +62,7 @@ export async function run(args: readonly string[], io: Io): Promise<number> {
     if (isFailure(error) && error.misuse) return EXIT.usage;
     // An old Node explains no refused connection or missing key.
     const isUnexplained = !isFailure(error) || hasCode(error, "unknown");
-    if (isUnexplained && process.versions.node.localeCompare(MIN_NODE, "en", { numeric: true }) < 0)
+    if (isUnexplained && isNodeBefore(MIN_NODE))
       printWarning("note", `This is Node ${process.versions.node}. The program needs ${MIN_NODE} or later.`, terminal);
     return EXIT.failure;
   } finally {

@@ -1,4 +1,11 @@
-import { createSecureContext, rootCertificates, type SecureContext, type SecureContextOptions } from "node:tls";
+import { readFileSync } from "node:fs";
+import {
+  createSecureContext,
+  getCACertificates,
+  rootCertificates,
+  type SecureContext,
+  type SecureContextOptions,
+} from "node:tls";
 import { getOrCreate } from "../../core/collections/group-by";
 import type { TlsSettings } from "../../core/contract/server";
 import type { SessionContext } from "../../core/contract/system";
@@ -9,7 +16,6 @@ import { adaptToBoringSsl, IS_BORINGSSL } from "./boringssl";
 import { invalid, listCertificateFiles, readCertificateFile } from "./certificate-file";
 import { type ClientIdentity, chooseIdentity } from "./client-identity";
 import type { FileContents } from "./file-contents";
-import { listNodeAuthorities } from "./node-authorities";
 
 export interface LoadedTls {
   readonly context: SecureContext;
@@ -80,3 +86,15 @@ function throwMismatch(keyField: string, certificateField: string): never {
 const listMachineAuthorities = (system: readonly string[]): string[] => [
   ...new Set([...listNodeAuthorities(), ...system].map((pem) => pem.trim())),
 ];
+
+/** Lists Node's public authorities, and those in NODE_EXTRA_CA_CERTS. Before 22.15, Node lists only the public ones. */
+function listNodeAuthorities(): readonly string[] {
+  if (typeof getCACertificates === "function") return getCACertificates("default");
+  const extra = process.env.NODE_EXTRA_CA_CERTS;
+  try {
+    return extra ? [...rootCertificates, readFileSync(extra, "utf8")] : rootCertificates;
+  } catch {
+    // Node also ignores a file that it cannot read, and has warned of it.
+    return rootCertificates;
+  }
+}

@@ -1,8 +1,8 @@
-import { getCACertificates } from "node:tls";
 import { formatMapping, withMapping } from "../../core/address-mapping";
 import { clip, shown } from "../../core/bytes";
 import type { Server } from "../../core/contract/server";
 import { Failure, type FailureCode, type FailureParts, isFailure } from "../../core/failure";
+import { isNodeBefore } from "../../core/node-version";
 import { withoutSecrets } from "../../core/secrets/known-secrets";
 import {
   type AddressMapping,
@@ -417,6 +417,6 @@ function adviseAuthority(ca: string): Text {
     "If you use a private CA, set its PEM file in the field “{0}”. It must contain the root, and any intermediate certificate that the server does not send.",
     ca,
   );
-  if (typeof getCACertificates === "function") return advice;
+  if (!isNodeBefore("22.15")) return advice;
   return joinSentences(advice, text("The operating system's authorities need Node.js 22.15 or later."));
 }

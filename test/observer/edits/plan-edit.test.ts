@@ -5,6 +5,7 @@ import type { Connection } from "../../../src/core/contract/system";
 import { NO_OUTCOME } from "../../../src/core/edits/edit-plan";
 import { Failure } from "../../../src/core/failure";
 import { verbatim } from "../../../src/core/text";
+import { ActionLog } from "../../../src/observer/action-log";
 import { guardApply } from "../../../src/observer/edits/plan-edit";
 import type { Sessions } from "../../../src/observer/sessions";
 import { NEVER } from "../../support/session";
@@ -16,7 +17,7 @@ describe("the rest of an edit", () => {
   ])
     it(`is refused once the profile has ${change}`, async () => {
       let connection = { profile: { name: "dev", access: "edit" } } as Connection;
-      const sessions = { connection: () => connection } as unknown as Sessions;
+      const sessions = { connection: () => connection, actions: new ActionLog() } as unknown as Sessions;
       let writes = 0;
       const apply: EditPlan["apply"] = async () => {
         writes++;
@@ -33,7 +34,7 @@ describe("the rest of an edit", () => {
 describe("an edit whose connection is closed while it runs", () => {
   function apply({ changesProfile = false, unconfirmed = false }) {
     let connection = { profile: { name: "dev", access: "edit" } } as Connection;
-    const sessions = { connection: () => connection } as unknown as Sessions;
+    const sessions = { connection: () => connection, actions: new ActionLog() } as unknown as Sessions;
     return guardApply(sessions, root("dev", "kafka"), connection, async () => {
       if (changesProfile) connection = { ...connection };
       throw new Failure({ code: "closed", what: verbatim("The broker hung up."), unconfirmed });

@@ -85,7 +85,7 @@ function listNotes(group: GroupLag, { button }: Cause, write: TableWriter): read
   const verdicts = partitions.map((partition) => partition.verdict);
   const others = verdicts.filter(({ state }) => state !== verdict.state && isTrouble(VERDICT[state].tone));
   return [
-    ...line(group.checked?.text, "muted"),
+    ...line(group.ownAction ? undefined : group.checked?.text, "muted"),
     ...[...Map.groupBy(others, ({ state }) => state)].flatMap(([state, [first]]) =>
       line(first?.text, VERDICT[state].tone, first),
     ),
