@@ -37,6 +37,7 @@ import { ClusterUriHandler } from "./vscode/links/uri-handler";
 import { FeatureLoader } from "./vscode/panels/feature-loader";
 import type { FeatureHost } from "./vscode/panels/frame/context";
 import { registerDocuments } from "./vscode/register-documents";
+import { announceNewClusters } from "./vscode/replaced-notices";
 import { ChangesLoader } from "./vscode/runs/changes-loader";
 import { registerRuns } from "./vscode/runs/runs";
 import { schemaCommands } from "./vscode/schemas/schema-loader";
@@ -78,7 +79,10 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
     skippedQuestions,
     (address) => viewAt(views, address, observer),
     (...draft) => drafts.open(...draft),
-    async (queue): Promise<void> => (await features.load()).queues.showMessages(queue),
+    {
+      showPeek: async (queue): Promise<void> => (await features.load()).queues.showMessages(queue),
+      showRecord: async (record): Promise<void> => (await features.load()).search.showRecord(record),
+    },
   );
   const drafts: DraftLoader = new DraftLoader(context, services, editor);
   const host: FeatureHost = { extension: context, services, reveal, editor };
@@ -122,6 +126,7 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
     ...registerFocusCommands(views, profilesView, services),
     new AgentAccess(context, services),
     singleTree,
+    announceNewClusters(observer),
     redirectHiddenViews(views, services),
     offer,
     trouble,

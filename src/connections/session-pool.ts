@@ -1,39 +1,30 @@
 import type { Address } from "../core/address";
-import { connectionAddress } from "../core/address";
+import { child, connectionAddress } from "../core/address";
 import { noteConnection } from "../core/address-mapping";
 import { getOrCreate } from "../core/collections/group-by";
 import { Listeners } from "../core/collections/listeners";
 import { same } from "../core/collections/same";
 import type { SchemaRegistry, ValueDecoder } from "../core/contract/decoding";
+import type { Fact } from "../core/contract/fact";
 import { SentLog } from "../core/contract/sent";
+import type { ServerIds } from "../core/contract/server-ids";
 import type { Connection, Session, SessionContext, System } from "../core/contract/system";
 import { endable, timedOut } from "../core/deadline";
 import { errorMessage, Failure, hasCode, isBroken, isFailure, unexpected } from "../core/failure";
 import { LOCK_MASTERS } from "../core/input/lock-settings";
-import { endsPolling, explainStop } from "../core/polling";
 import { remembered, withoutSecrets } from "../core/secrets/known-secrets";
 import { RejectedLogins } from "../core/secrets/rejected-logins";
 import { advise, type Text, text, type Verbatim, verbatim } from "../core/text";
 import type { ConnectionAccess } from "./access";
+import { type ConnectionState, findPollStop, getOutage, type ServerEvent } from "./connection-state";
 import { blamePasswordCommand } from "./credentials/blame-command";
 import type { RouteHost } from "./dialer/route";
+import { KnownIds } from "./known-ids";
+import { findOutage, isWorthRetrying, type OutageHost } from "./outage";
 import { type Dropped, explainDropped } from "./profile";
 
-export type ConnectionState =
-  | { readonly state: "closed" }
-  | { readonly state: "connecting" }
-  /**
-   * The session is open. `latency` is the milliseconds that opening took. It is absent after a recovery from a failure.
-   */
-  | { readonly state: "connected"; readonly latency?: number }
-  | { readonly state: "failed"; readonly failure: Failure };
-
-/** The failure that keeps all pollers of a connection waiting for the user, such as a rejected login. */
-export const findPollStop = (state: ConnectionState): Failure | undefined =>
-  state.state === "failed" && endsPolling(state.failure) ? explainStop(state.failure) : undefined;
-
 /** What the pool needs from its surroundings: settings, secrets and a log. */
-export interface SessionHost extends RouteHost, Pick<SessionContext, "rememberLock"> {
+export interface SessionHost extends RouteHost, OutageHost, Pick<SessionContext, "rememberLock"> {
   setting<T extends string | number | boolean>(system: string, name: string, fallback: T): T;
   secret(system: System, connection: Connection, field: string): Promise<string | undefined>;
   log(line: string): void;
@@ -56,13 +47,18 @@ class Entry {
   access?: Promise<ConnectionAccess>;
   tunnelReady?: Promise<void>;
   session?: Promise<Session>;
+  /** The session that has met a new cluster. Its caches are outdated, but the calls and edits that use it may finish. */
+  retired?: Promise<Session>;
   state: ConnectionState = { state: "closed" };
+  /** True from a failure that views may repeat by themselves until the server responds again. */
+  wasAway = false;
 
   constructor(
     readonly connection: Connection,
     readonly system: System | undefined,
     /** See `SessionContext.historyKey`. */
-    readonly historyKey: object,
+    public historyKey: object = {},
+    readonly ids = new KnownIds(),
   ) {
     this.key = entryKey(connection);
     this.server = system ? text("{0} at {1}", system.title, system.endpoint(connection.values)) : title(connection);
@@ -81,6 +77,9 @@ export class SessionPool {
    * listener also gets the state that was ended.
    */
   readonly onDidChange = this.listeners.add;
+  private readonly eventListeners = new Listeners<[event: ServerEvent]>();
+  /** Adds a listener for servers that return or are replaced, and returns a function that removes it. */
+  readonly onServerEvent = this.eventListeners.add;
   /** The log of sent requests for each connection. It outlasts a session, as long as the profile has the connection. */
   private readonly sentLogs = new Map<string, SentLog>();
   private dropped: readonly Dropped[] = [];
@@ -156,9 +155,18 @@ export class SessionPool {
     call: (session: Session, signal: AbortSignal) => Promise<T>,
   ): Promise<T> {
     const entry = this.allowedEntry(address);
-    if (entry.connection.values.ssh) await this.awaitTunnel(entry, signal);
     const session = await this.open(entry, signal);
-    return this.guarded(entry, signal, (inner) => call(session, inner));
+    const result = await this.guarded(entry, "request", signal, (inner) => call(session, inner));
+    // A call may be answered from a cache, so only a check shows that a stopped server is back.
+    if (isRefused(entry.state) && entry.session) await this.check(address, signal).catch(() => {});
+    return result;
+  }
+
+  /** Runs `Session.check`, whose outcome holds for the whole connection. */
+  async check(address: Address, signal: AbortSignal): Promise<readonly Fact[]> {
+    const entry = this.allowedEntry(address);
+    const session = await this.open(entry, signal);
+    return this.guarded(entry, "connection", signal, (inner) => session.check(inner));
   }
 
   /** Returns the dialer and the credentials that the sessions of a connection use, without connecting. */
@@ -203,6 +211,7 @@ export class SessionPool {
     const entries = [...this.entries.values()];
     this.entries.clear();
     this.listeners.clear();
+    this.eventListeners.clear();
     await Promise.all(entries.map((entry) => this.release(entry)));
   }
 
@@ -238,20 +247,21 @@ export class SessionPool {
     } catch (error) {
       const failure = this.asFailure(error, entry.connection);
       const isKnown = entry.state.state === "failed" && entry.state.failure === failure;
-      if (!isKnown) this.setState(entry, { state: "failed", failure });
+      if (!isKnown) this.fail(entry, "connection", failure);
       throw failure;
     }
   }
 
   /** Returns the session, and opens it if necessary. All callers share one attempt, which continues if one gives up. */
   private async open(entry: Entry, signal: AbortSignal): Promise<Session> {
+    if (entry.connection.values.ssh) await this.awaitTunnel(entry, signal);
     return this.within(2, entry, signal, async () => {
       if (entry.session) return entry.session;
       entry.rejectedLogins.assertAllowed(SESSION_LOGIN);
       // A listener may call at once, and must then find this attempt.
       const session = this.connect(entry, requireSystem(entry));
       entry.session = session;
-      this.setState(entry, { state: "connecting" });
+      if (!getOutage(entry.state)) this.setState(entry, { state: "connecting" });
       return session;
     });
   }
@@ -260,7 +270,11 @@ export class SessionPool {
     const { connection } = entry;
     const begin = performance.now();
     try {
-      const context = this.context(entry, system, await this.getAccess(entry));
+      let isOpen = false;
+      const context: SessionContext = {
+        ...this.context(entry, system, await this.getAccess(entry)),
+        noteIds: (ids) => this.noteIds(entry, ids, isOpen),
+      };
       const session = await this.within(1, entry, entry.closing.signal, (signal) => {
         const opening = system.open(connection, context, signal);
         // A session that opens after the timeout is closed, so that no socket is left.
@@ -271,12 +285,13 @@ export class SessionPool {
         await session.close();
         throw closed(connection);
       }
+      isOpen = true;
       this.setState(entry, { state: "connected", latency: performance.now() - begin });
       return session;
     } catch (error) {
       const failure = entry.rejectedLogins.record(SESSION_LOGIN, this.asFailure(error, connection));
       entry.session = undefined;
-      this.setState(entry, { state: "failed", failure });
+      this.fail(entry, "connection", failure);
       throw failure;
     }
   }
@@ -316,19 +331,28 @@ export class SessionPool {
     };
   }
 
-  private async guarded<T>(entry: Entry, signal: AbortSignal, call: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  private async guarded<T>(
+    entry: Entry,
+    scope: Scope,
+    signal: AbortSignal,
+    call: (signal: AbortSignal) => Promise<T>,
+  ): Promise<T> {
     const { connection, state: before } = entry;
     // A call that began before a login was rejected says nothing about that login.
     const mayChangeState = () => entry.state === before || !findPollStop(entry.state);
     try {
       const result = await this.within(1, entry, signal, call);
-      if (entry.state.state === "failed" && entry.session && mayChangeState())
+      const isProof = scope === "connection" || !isRefused(entry.state);
+      if (entry.state.state === "failed" && entry.session && isProof && mayChangeState())
         this.setState(entry, { state: "connected" });
       return result;
     } catch (error) {
       const failure = this.asFailure(error, connection);
       const isOfConnection = isBroken(failure) && failure.login !== "service";
-      if (isOfConnection && !signal.aborted && mayChangeState()) this.setState(entry, { state: "failed", failure });
+      if (isOfConnection && !signal.aborted && mayChangeState()) this.fail(entry, scope, failure);
+      // A server that denies the check is running.
+      else if (scope === "connection" && hasCode(failure, "denied") && getOutage(entry.state))
+        this.setState(entry, { state: "connected" });
       throw failure;
     }
   }
@@ -354,7 +378,22 @@ export class SessionPool {
   private newEntry(connection: Connection, earlier: Entry | undefined): Entry {
     const system = this.systems.find(({ id }) => id === connection.system);
     const isSame = system && earlier?.system === system && hasSameServers(system, earlier.connection, connection);
-    return new Entry(connection, system, isSame ? earlier.historyKey : {});
+    if (!isSame) return new Entry(connection, system);
+    const entry = new Entry(connection, system, earlier.historyKey, earlier.ids);
+    entry.wasAway = earlier.wasAway;
+    return entry;
+  }
+
+  /** @param isOpen False while the reporting session is still opening, and so has nothing in its caches. */
+  private noteIds(entry: Entry, ids: ServerIds, isOpen: boolean): void {
+    if (entry.closing.signal.aborted) return;
+    for (const path of entry.ids.update(ids)) {
+      if (path.length === 0) {
+        entry.historyKey = {};
+        if (isOpen) retire(entry);
+      }
+      this.eventListeners.fire({ kind: "replaced", address: child(connectionAddress(entry.connection), ...path) });
+    }
   }
 
   /** Drops a session that has lost its connection. */
@@ -362,14 +401,15 @@ export class SessionPool {
     const { session } = entry;
     if (!session) return;
     entry.session = undefined;
-    if (!findPollStop(entry.state)) this.setState(entry, { state: "failed", failure });
-    void session.then((open) => open.close()).catch(() => {});
+    if (!findPollStop(entry.state)) this.fail(entry, "request", failure);
+    closeQuietly(session);
   }
 
   private async release(entry: Entry): Promise<void> {
     const { session } = entry;
     entry.session = undefined;
     entry.closing.abort(closed(entry.connection));
+    closeQuietly(entry.retired);
     try {
       await (await session)?.close();
     } catch (error) {
@@ -377,9 +417,23 @@ export class SessionPool {
     }
   }
 
+  private fail(entry: Entry, scope: Scope, failure: Failure): void {
+    const { state, connection } = entry;
+    const isSameOutage = state.state === "failed" && state.outage && state.failure.code === failure.code;
+    if (isSameOutage && (scope === "request" || state.failure.message === failure.message)) return;
+    const isOfAll = scope === "connection" || getOutage(state) !== undefined;
+    const outage = isOfAll ? findOutage(failure, connection, requireSystem(entry), this.host) : undefined;
+    // A request that times out may just be too expensive, so no view should repeat it.
+    entry.wasAway ||= outage !== undefined || (isWorthRetrying(failure) && failure.code !== "timeout");
+    this.setState(entry, { state: "failed", failure, ...(outage && { outage }) });
+  }
+
   private setState(entry: Entry, state: ConnectionState): void {
     entry.state = state;
     this.listeners.fire(entry.connection);
+    if (state.state !== "connected" || !entry.wasAway) return;
+    entry.wasAway = false;
+    this.eventListeners.fire({ kind: "returned", address: connectionAddress(entry.connection) });
   }
 
   /**
@@ -396,6 +450,23 @@ export class SessionPool {
   private log(line: string): void {
     this.host.log(withoutSecrets(line));
   }
+}
+
+/** What the outcome of a call says something about. */
+type Scope = "request" | "connection";
+
+const isRefused = (state: ConnectionState): boolean =>
+  state.state === "failed" && state.outage !== undefined && state.failure.code === "refused";
+
+/** Lets the next call open a new session, without ending the calls of the present one. */
+function retire(entry: Entry): void {
+  closeQuietly(entry.retired);
+  entry.retired = entry.session;
+  entry.session = undefined;
+}
+
+function closeQuietly(session: Promise<Session> | undefined): void {
+  session?.then((open) => open.close()).catch(() => {});
 }
 
 /** The fields that choose the servers, or a part of their data, beyond a system's endpoint. */

@@ -41,6 +41,8 @@ export interface AcceptedServer {
   readonly endpoint: string;
   /** The places that name the server, each as `path#section`. */
   readonly sources: readonly string[];
+  /** The Compose file that defines the server. Versions before 0.9.0 did not store it. */
+  readonly composeFile?: string;
   readonly values: Readonly<Record<string, unknown>>;
   /** The names of the fields for which the files had a secret. */
   readonly secretFields: readonly string[];

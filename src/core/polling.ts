@@ -1,5 +1,5 @@
 // The two decisions that all pollers share: whether to poll again, and when.
-import { Failure, type FailureCode, isFailure } from "./failure";
+import { Failure, type FailureCode, isFailure, isUnanswered } from "./failure";
 import { advise, joinSentences, text } from "./text";
 
 /** The longest pause in milliseconds, unless a pace names a shorter one or has a longer interval. */
@@ -15,6 +15,10 @@ export const isRejectedLogin = (error: unknown): boolean =>
 /** Whether a poll that has failed with this error must wait for the user. */
 export const endsPolling = (error: unknown): boolean =>
   isRejectedLogin(error) || (isFailure(error) && LASTING.has(error.code));
+
+/** Whether a server is away or not ready, so that a later attempt may succeed without any change. */
+export const mayEndByItself = (error: unknown): boolean =>
+  isFailure(error) && error.code !== "tls" && (isUnanswered(error) || error.code === "unavailable");
 
 const explained = new WeakMap<Failure, Failure>();
 

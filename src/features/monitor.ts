@@ -1,6 +1,6 @@
 import { type Clock, systemClock } from "../core/deadline";
 import { Failure, isFailure, unexpected } from "../core/failure";
-import { choosePause, endsPolling, explainStop } from "../core/polling";
+import { choosePause, endsPolling, explainStop, mayEndByItself } from "../core/polling";
 import { text } from "../core/text";
 import type { MonitorState, SubscribeOptions, Subscription } from "./subscription";
 
@@ -185,6 +185,23 @@ export class Monitor<S> {
     this.plan();
   }
 
+  /** Ends the pause after a failed read, because the server is back. */
+  retry(): void {
+    if (!mayEndByItself(this.failure)) return;
+    this.failures = 0;
+    if (!this.reading) this.readAgain();
+  }
+
+  /** Works like `reset` for a server that was wiped. Whoever waits for a read gets one of the new data. */
+  startAfresh(): void {
+    const waiters = [...this.served, ...this.queued];
+    this.served.clear();
+    this.queued.clear();
+    this.reset();
+    for (const waiter of waiters) this.queued.add(waiter);
+    if (waiters.length > 0) this.demand();
+  }
+
   /**
    * Stops or resumes polling.
    * @param reason shown to subscribers until somebody refreshes or connects; undefined: it is connected again
@@ -265,7 +282,7 @@ export class Monitor<S> {
   }
 
   /** The subscribers that the next read is for. */
-  protected readers(): readonly Pick<Subscriber<S>, "visibleRows" | "background" | "isSummary">[] {
+  protected readers(): readonly Pick<Subscriber<S>, "visibleRows" | "background" | "isSummary" | "needsAssignments">[] {
     return [...this.subscribers].filter(({ paused, asked }) => !paused || asked);
   }
 
@@ -361,7 +378,8 @@ export class Monitor<S> {
   private fail(failure: Failure): void {
     this.isStopped = endsPolling(failure);
     this.failure = this.isStopped ? explainStop(failure) : failure;
-    this.failures++;
+    // A missing topic or queue is no strain on its server, and may be created at any moment.
+    this.failures = failure.code === "notFound" ? 1 : this.failures + 1;
     this.finish((waiter) => waiter.reject(failure));
   }
 

@@ -27,6 +27,8 @@ export interface Subscription<S> {
   read(): void;
   /** For a refresh by the user: reads at once, searches for new rows everywhere, and connects again. */
   refresh(): void;
+  /** Repeats a read that has failed while its server was away. Unlike `refresh`, it repeats no rejected login. */
+  recover?(): void;
   dispose(): void;
 }
 
@@ -37,4 +39,6 @@ export interface SubscribeOptions<S> {
   readonly background?: boolean;
   /** true: it only shows a summary that nobody has asked for, so the search for new rows may spare the server */
   readonly isSummary?: boolean;
+  /** True if it lists the groups of a topic. Only its members show that a group without a commit is one of them. */
+  readonly needsAssignments?: boolean;
 }

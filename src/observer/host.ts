@@ -1,5 +1,6 @@
 import type { Question } from "../connections/consent";
 import type { RouteHost } from "../connections/dialer/route";
+import type { OutageHost } from "../connections/outage";
 import type { Environment, Source } from "../connections/profile";
 import type { SessionHost } from "../connections/session-pool";
 import type { StoredHold } from "../connections/stored";
@@ -40,6 +41,7 @@ export interface ObserverHost extends RouteHost, Pick<SessionHost, "setting" | "
    * True if the files of this machine have addresses. Only the command line sets it, whose user can read them anyway.
    */
   readonly hasLocalFiles?: boolean;
+  readonly findComposeFile?: OutageHost["findComposeFile"];
 }
 
 export type HoldStore = ListStore<StoredHold>;

@@ -1,4 +1,5 @@
 import type { PreparedTest } from "../connections/connection-test/run-test";
+import { Reconnector } from "../connections/reconnector";
 import { type SessionHost, SessionPool } from "../connections/session-pool";
 import type { Address } from "../core/address";
 import type { SchemaRegistry, ValueDecoder } from "../core/contract/decoding";
@@ -30,6 +31,7 @@ export class Observer extends Sessions {
   readonly profiles: Profiles;
   readonly consent: Consent;
   readonly knownNames: KnownNames = new KnownNames(this);
+  readonly reconnector: Reconnector = new Reconnector(this.pool);
   /** True once `dispose` has been called. */
   isClosed = false;
   private readonly sessionHost: SessionHost;
@@ -44,6 +46,8 @@ export class Observer extends Sessions {
     );
     const sessionHost: SessionHost = {
       ...createSessionHost(host, consent, (profile, registry) => this.createDecoder(profile, registry)),
+      isProduction: ({ profile }) => this.profiles.byId(profile.id)?.production === true,
+      findComposeFile: host.findComposeFile,
       rememberLock: (lock) => void this.monitors().then(({ locks }) => locks.memories.addOpened(lock)),
     };
     super(new SessionPool(host.hasLocalFiles ? [...systems, localFileSystem] : systems, sessionHost));
@@ -155,6 +159,7 @@ export class Observer extends Sessions {
   /** Stops the monitors and closes all sessions. */
   async dispose(): Promise<void> {
     this.isClosed = true;
+    this.reconnector.dispose();
     (await this.loadedMonitors)?.dispose();
     await this.pool.dispose();
   }

@@ -1,4 +1,5 @@
-import { type ConnectionState, findPollStop, type SessionPool } from "../connections/session-pool";
+import { type ConnectionState, findPollStop, type ServerEvent } from "../connections/connection-state";
+import type { SessionPool } from "../connections/session-pool";
 import { type Address, connectionAddress, toParentAddress } from "../core/address";
 import type { ChangeSource } from "../core/contract/changes";
 import type { ConsoleResult, ConsoleSource } from "../core/contract/console";
@@ -62,6 +63,11 @@ export class Sessions {
     return this.pool.onDidChange(listener);
   }
 
+  /** See `SessionPool.onServerEvent`. */
+  onServerEvent(listener: (event: ServerEvent) => void): () => void {
+    return this.pool.onServerEvent(listener);
+  }
+
   /** The requests that all sessions of a connection have sent. */
   sent(connection: Connection): SentLog {
     return this.pool.sent(connection);
@@ -106,7 +112,7 @@ export class Sessions {
   }
 
   check(address: Address, signal: AbortSignal): Promise<readonly Fact[]> {
-    return this.pool.run(address, signal, (session, inner) => session.check(inner));
+    return this.pool.check(address, signal);
   }
 
   children(address: Address, request: PageRequest, signal: AbortSignal): Promise<Page> {

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { commands, type ExtensionContext, env, type LogOutputChannel, l10n, window, workspace } from "vscode";
+import { findComposeFile } from "../connections/project/compose-file";
 import {
   CONSENT_KEY,
   HAS_CONNECTED_KEY,
@@ -11,6 +12,7 @@ import {
 import { shown } from "../core/bytes";
 import { systemClock } from "../core/deadline";
 import { createObserver, type Observer } from "../observer/observer";
+import { findSystem } from "../systems/index";
 import { Interruptions } from "./access/interruptions";
 import { loadKerberos } from "./access/kerberos-module";
 import { WorkspaceSchemas } from "./decoding/workspace-schemas";
@@ -78,6 +80,11 @@ export function createServices(context: ExtensionContext): Services {
     // The log is also a file that may be printed in a terminal: control characters from servers are made visible.
     log: (line, level) => log[level](line.split("\n").map(shown).join("\n")),
     schemaFiles: schemas,
+    findComposeFile(connection) {
+      const system = findSystem(connection.system);
+      const file = system && findComposeFile(project.state, connection, system);
+      return file && workspace.asRelativePath(file);
+    },
     consent: {
       load: () => context.workspaceState.get(CONSENT_KEY),
       store: (fingerprints) => context.workspaceState.update(CONSENT_KEY, fingerprints),

@@ -90,6 +90,7 @@ export const toAcceptedServer = ({ system, resolved, sources, values, secrets }:
   system: system.id,
   endpoint: system.endpoint(resolved),
   sources: sources.map(({ file, section = "" }) => `${file}#${section}`),
+  composeFile: sources.find(({ container }) => container)?.file,
   values,
   secretFields: Object.keys(secrets),
 });

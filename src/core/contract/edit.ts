@@ -254,10 +254,19 @@ export interface EditOutcome {
   readonly changed: readonly Address[];
   /** The new node, which the tree reveals. */
   readonly reveal?: Address;
+  /** The last record that was appended to each partition. The report leads to one of them. */
+  readonly appended?: readonly WrittenRecord[];
   /** A new, empty document, which opens so that the user can fill it. */
   readonly open?: Address;
   /** The queue whose page shows what the edit has read. */
   readonly peeked?: Address;
   /** JSON of data that the server may no longer have. It opens as an unsaved document, which survives a reload. */
   readonly lastCopy?: string;
+}
+
+export interface WrittenRecord {
+  readonly address: Address;
+  readonly topic: Address;
+  readonly partition: number;
+  readonly offset: bigint;
 }

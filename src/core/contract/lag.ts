@@ -200,6 +200,15 @@ export interface LagSample {
   /** The groups, sorted by ID. */
   readonly groups: readonly GroupSample[];
   readonly missing: readonly Missing[];
+  /** The IDs of the logs that the sample was read from, in a system that has such IDs. */
+  readonly logIds?: LogIds;
+}
+
+/** A log that is created again gets another ID, and its offsets then have nothing to do with the earlier ones. */
+export interface LogIds {
+  readonly byTopic: ReadonlyMap<string, string | undefined>;
+  /** The topic that stores all groups. */
+  readonly groupsTopic: string;
 }
 
 /** A part that is missing from a sample: "The groups of broker 2", and why: "it did not answer within 6 s". */

@@ -27,6 +27,7 @@ import type { SchemaSource } from "./schemas";
 import type { SearchSource } from "./search";
 import type { SentLog } from "./sent";
 import type { Dial, Server } from "./server";
+import type { ServerIds } from "./server-ids";
 import type { ExportSource } from "./transfer";
 import type { UsageSource } from "./usage";
 
@@ -212,9 +213,11 @@ export interface SessionContext {
   allowsTrace?(): boolean;
   /**
    * The key of a WeakMap for measurements that outlast a session. It is the same object for all sessions of a
-   * connection, also after a change of the profile, as long as that leads to the same servers.
+   * connection, also after a change of the profile, as long as that leads to the same cluster.
    */
   readonly historyKey?: object;
+  /** Reports the IDs in a response. If one has changed, rows, pages and histories start afresh. */
+  readonly noteIds?: (ids: ServerIds) => void;
   /** Keeps the hold time of a lock for other sessions and processes. */
   readonly rememberLock?: (lock: OpenedLock) => void;
   /** Reports that the connection was lost. The pool opens a new session for the next call. */

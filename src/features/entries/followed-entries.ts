@@ -73,6 +73,12 @@ export class FollowedEntries implements Subscription<FollowedSnapshot> {
     this.list.refresh();
   }
 
+  recover(): void {
+    this.failures = 0;
+    this.list.refresh();
+    this.schedule(this.intervalMs);
+  }
+
   dispose(): void {
     this.paused = true;
     this.cancelTick?.();

@@ -38,9 +38,6 @@ export function healthAfter(failure: Failure, takenAt: number): Health {
   };
 }
 
-/** Whether the failure is an outage that may end by itself, and so a verdict on the cluster. */
-export const isTransient = (failure: Failure): boolean => isUnreachable(failure) || failure.code === "unavailable";
-
 const isUnreachable = (failure: Failure): boolean => isUnanswered(failure) && failure.code !== "tls";
 
 function summarizeFailure(failure: Failure): Text {

@@ -2,8 +2,9 @@ import type { Address } from "../../core/address";
 import type { HealthSample } from "../../core/contract/health";
 import { systemClock } from "../../core/deadline";
 import { isFailure } from "../../core/failure";
+import { mayEndByItself } from "../../core/polling";
 import { Monitor, type MonitorParts } from "../monitor";
-import { healthAfter, isTransient } from "./failed";
+import { healthAfter } from "./failed";
 import { ForgottenNodes } from "./forgotten-nodes";
 import { judgeHealth } from "./judge";
 import type { Health, HealthSnapshot } from "./snapshot";
@@ -38,6 +39,11 @@ export class HealthMonitor extends Monitor<HealthSnapshot> {
     super.reset();
   }
 
+  /** An outage is a snapshot here, and not a failure. */
+  override retry(): void {
+    if (this.last?.isUnread) this.readAgain();
+  }
+
   private async read(signal: AbortSignal): Promise<HealthSnapshot> {
     const { timeline } = this.history;
     const health = await this.judge(signal);
@@ -54,7 +60,7 @@ export class HealthMonitor extends Monitor<HealthSnapshot> {
       // An outage that the cluster itself reports leaves no doubt.
       return health.state === "unavailable" ? { ...health, missing: read.missing } : health;
     } catch (error) {
-      if (signal.aborted || !isFailure(error) || !isTransient(error)) throw error;
+      if (signal.aborted || !isFailure(error) || !mayEndByItself(error)) throw error;
       return healthAfter(error, clock.now());
     }
   }

@@ -1,6 +1,6 @@
 import { BoundedMap } from "../../core/collections/bounded-map";
 import type { JobQueuesSample } from "../../core/contract/job-queues";
-import type { LagSource, Missing } from "../../core/contract/lag";
+import type { LagRequest, LagSource, Missing } from "../../core/contract/lag";
 import { inSlices, withDeadline } from "../../core/deadline";
 import { errorMessage, isFailure } from "../../core/failure";
 import { type Text, text, verbatim } from "../../core/text";
@@ -13,6 +13,7 @@ import type { LagMemory } from "./past/memory";
 import { PastReader } from "./past/reader";
 import { addQueries, type QueryRows, withQueryPast } from "./query-rows";
 import { type GroupLag, isStanding, type LagSnapshot } from "./snapshot";
+import { mayHaveAssignments } from "./topic-readers";
 import { LagTracker } from "./tracker";
 
 /** Runs one call on the connection's lag source within the deadline, and opens the session if necessary. */
@@ -41,6 +42,7 @@ const CLOSER_LOOK = 5_000;
 const EDIT_SEEN_WITHIN = 10_000;
 
 const MAX_INCLUDED = 1_000;
+const MAX_UNCOMMITTED = 100;
 /**
  * The maximum number of silent, stalled or stopped groups whose next records are decoded, and of slow ones whose
  * members are read.
@@ -68,7 +70,7 @@ export class LagMonitor extends Monitor<LagSnapshot> {
 
   override reset(): void {
     this.tracker = new LagTracker(this.source.limits);
-    this.past = this.createPastReader();
+    this.past = this.past.startOver();
     this.memory = undefined;
     this.silent = new Set();
     super.reset();
@@ -125,11 +127,11 @@ export class LagMonitor extends Monitor<LagSnapshot> {
       await past.deliver((response) => tracker.fill(response, signal), signal);
     };
     const visible = new Set([...this.requested, ...this.readers().map(({ visibleRows }) => visibleRows)].flat());
-    const describe = new Set([...visible, ...this.silent]);
+    const describe = this.chooseDescribed(visible);
     const isBackground =
       !this.isRefresh && !this.requested.size && this.readers().every((one) => one.isSummary || one.background);
     this.isRefresh = false;
-    const request = {
+    const request: LagRequest = {
       describe,
       includesUnread: true,
       ...(isBackground && { isBackground }),
@@ -151,6 +153,7 @@ export class LagMonitor extends Monitor<LagSnapshot> {
       ?.then((taken) => this.inspectJobs(tracker, taken, signal))
       .catch((error: unknown) => ({ queues: [], missing: [toMissing(text("The job queues"), error, signal)] }));
     if (jobs) sample = { ...sample, groups: [...sample.groups, ...jobs.queues.map(toJobRow)] };
+    for (const id of tracker.dropReplaced(listed)) past.outdate(id);
     await tracker.add(sample, signal, this.interval());
     if (keepsPast) past.start(taken, visible, (id) => tracker.mayRestart(id), signal);
     if (waitsForPast) await fill();
@@ -160,7 +163,7 @@ export class LagMonitor extends Monitor<LagSnapshot> {
     this.silent = wants.members;
     const positions = wants.positions();
     // A verdict that is due now cannot wait for the next read: the API and watches read only every 30 s or less.
-    const groups = [...wants.membersNow].filter((id) => !describe.has(id));
+    const groups = [...wants.membersNow].filter((id) => describe !== "all" && !describe.has(id));
     const missing = await Promise.all([
       this.checkPastStalls(tracker, signal),
       groups.length > 0 &&
@@ -197,6 +200,13 @@ export class LagMonitor extends Monitor<LagSnapshot> {
       past: { ...status, since: Math.min(tracker.knownSince, sample.takenAt) },
       ...((jobs || failures) && { unchecked: [jobs, failures].flatMap((part) => part?.missing ?? []) }),
     };
+  }
+
+  /** Chooses the groups whose members are read. */
+  private chooseDescribed(visible: ReadonlySet<string>): LagRequest["describe"] {
+    const views = this.readers().filter(({ background }) => !background);
+    if (views.some(({ needsAssignments }) => needsAssignments)) return "all";
+    return new Set([...visible, ...this.silent, ...(views.length > 0 ? listUncommitted(this.last) : [])]);
   }
 
   private async recall(tracker: LagTracker): Promise<LagMemory | undefined> {
@@ -299,6 +309,15 @@ const visibleFirst =
 
 const listStalled = (snapshot: LagSnapshot | undefined): readonly string[] =>
   (snapshot?.groups ?? []).flatMap(({ sample, verdict }) => (verdict.state === "STALLED" ? sample.id : []));
+
+/** Lists the running groups without any commit. Only their members tell which topics they read. */
+const listUncommitted = (snapshot: LagSnapshot | undefined): readonly string[] =>
+  (snapshot?.groups ?? [])
+    .filter(
+      ({ sample }) => mayHaveAssignments(sample) && sample.partitions.every(({ committed }) => committed === undefined),
+    )
+    .slice(0, MAX_UNCOMMITTED)
+    .map(({ sample }) => sample.id);
 
 const listBehind = ({ groups }: LagSnapshot): readonly string[] =>
   groups

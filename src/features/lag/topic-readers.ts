@@ -1,4 +1,4 @@
-import type { Missing } from "../../core/contract/lag";
+import type { GroupSample, Missing } from "../../core/contract/lag";
 import { plural } from "../../core/text";
 import {
   type GroupLag,
@@ -23,9 +23,15 @@ export function selectReaders(snapshot: LagSnapshot, topic: string): TopicReader
     takenAt: snapshot.takenAt,
     groups: groups.sort((one, other) => groupRank(one) - groupRank(other)),
     missing: [...listMissing(snapshot), ...unread],
-    areAll: snapshot.missing.length + unread.length === 0,
+    areAll: snapshot.missing.length + unread.length === 0 && !snapshot.groups.some(lacksMembers),
   };
 }
+
+/** Whether a group has members, which may have partitions in which it has no commit. */
+export const mayHaveAssignments = ({ kind, phase, query }: GroupSample): boolean =>
+  kind === "group" && !query && (phase === "stable" || phase === "rebalancing");
+
+const lacksMembers = ({ sample }: GroupLag): boolean => mayHaveAssignments(sample) && !sample.members;
 
 /**
  * Reports the groups whose offsets could not be read, which may read any topic. One reason stands for all, since there

@@ -5,6 +5,7 @@ import { explainGroup } from "./causes/causes";
 import { EvidenceReader } from "./causes/evidence";
 import { type DetailRequests, detailsToRead } from "./details-to-read";
 import { isTail, LIMITS, type Limits, quietFor } from "./facts";
+import { GroupLogs } from "./group-logs";
 import { HiddenWorkers } from "./hidden-workers";
 import { GroupHistory, partitionKey } from "./history";
 import { buildGroupFacts, judgeGroup } from "./judge";
@@ -37,6 +38,7 @@ export class LagTracker {
   private readonly memories = new Map<string, GroupMemory>();
   /** The remembered waits of groups whose offsets could not be read since. */
   private readonly unmatched = new WeakMap<Timeline, readonly WaitMemory[]>();
+  private readonly logs = new GroupLogs();
   private slots = slotsFor(1);
 
   /** @param limits overrides the thresholds in tests, which cannot wait for minutes */
@@ -51,6 +53,16 @@ export class LagTracker {
     let since = Number.POSITIVE_INFINITY;
     for (const { timeline } of this.histories.values()) since = Math.min(since, timeline.curve.knownSince ?? since);
     return since;
+  }
+
+  /** Drops the history of each group with a topic that was created again, and returns their IDs. Call it before `add`. */
+  dropReplaced({ groups, logIds }: LagSample): readonly string[] {
+    const replaced = groups.filter((group) => logIds && this.logs.update(group, logIds)).map(({ id }) => id);
+    for (const id of replaced) {
+      this.histories.delete(id);
+      this.memories.delete(id);
+    }
+    return replaced;
   }
 
   /** Adds a sample to the history. @param intervalMs the usual time between two samples */
@@ -94,7 +106,10 @@ export class LagTracker {
   }
 
   recall(memories: readonly GroupMemory[]): void {
-    for (const memory of memories) if (!this.histories.has(memory.id)) this.memories.set(memory.id, memory);
+    for (const memory of memories.filter(({ id }) => !this.histories.has(id))) {
+      this.memories.set(memory.id, memory);
+      this.logs.recall(memory);
+    }
   }
 
   /** It includes groups that have not been found again yet, since a scan for them can take minutes. */
@@ -108,6 +123,7 @@ export class LagTracker {
         takenAt,
         waits: this.unmatched.get(timeline) ?? listWaits(history, sample.kind, this.limits),
         timeline: timeline.remember(),
+        ...this.logs.remember(sample.id),
       };
     }
     yield* this.memories.values();
@@ -230,7 +246,10 @@ export class LagTracker {
   private forget({ groups, takenAt }: LagSample): void {
     const present = new Set(groups.map(({ id }) => id));
     for (const [id, history] of this.histories) {
-      if (!present.has(id) && Math.abs(takenAt - history.takenAt) > this.limits.judged) this.histories.delete(id);
+      const isGone = !present.has(id) && Math.abs(takenAt - history.takenAt) > this.limits.judged;
+      if (!isGone) continue;
+      this.histories.delete(id);
+      this.logs.forget(id);
     }
   }
 

@@ -187,6 +187,13 @@ export class RunningSearch {
     this.begin();
   }
 
+  /** Goes on after a failure, without asking for more hits. */
+  retry(): void {
+    if (!this.failure) return;
+    this.failure = undefined;
+    this.begin();
+  }
+
   pause(paused: boolean): void {
     if (paused === this.paused) return;
     this.paused = paused;

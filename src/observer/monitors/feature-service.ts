@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { type ConnectionState, connectionKey, findPollStop, type SessionPool } from "../../connections/session-pool";
+import { type ConnectionState, findPollStop, type ServerEvent } from "../../connections/connection-state";
+import { connectionKey, type SessionPool } from "../../connections/session-pool";
 import { type Address, root } from "../../core/address";
 import { Listeners } from "../../core/collections/listeners";
 import type { Connection, FeatureId, FeatureRows, Offers, Session } from "../../core/contract/system";
@@ -48,13 +49,16 @@ export class FeatureService<K extends SourceId, S, M extends Monitor<S>> {
   private readonly listeners = new Listeners<[connection: Address]>();
   /** Adds a listener that is called when `current` may have changed, and returns a function that removes it. */
   readonly onDidChange = this.listeners.add;
-  private readonly stopListening: () => void;
+  private readonly stopListening: readonly (() => void)[];
 
   constructor(protected readonly parts: ServiceParts<K, M>) {
-    this.stopListening = parts.pool.onDidChange((connection, closedFrom) => {
-      const entry = this.entries.get(connectionKey({ profile: connection.profile.id, connection: connection.name }));
-      if (entry) followConnection(entry.monitor, connection, parts.pool.state(connection), closedFrom);
-    });
+    this.stopListening = [
+      parts.pool.onServerEvent((event) => this.followServer(event)),
+      parts.pool.onDidChange((connection, closedFrom) => {
+        const entry = this.entries.get(connectionKey({ profile: connection.profile.id, connection: connection.name }));
+        if (entry) followConnection(entry.monitor, connection, parts.pool.state(connection), closedFrom);
+      }),
+    ];
   }
 
   connections(): readonly Connection[] {
@@ -150,10 +154,20 @@ export class FeatureService<K extends SourceId, S, M extends Monitor<S>> {
   }
 
   dispose(): void {
-    this.stopListening();
+    for (const stop of this.stopListening) stop();
     this.listeners.clear();
     for (const { monitor } of this.entries.values()) monitor.dispose();
     this.entries.clear();
+  }
+
+  private followServer({ kind, address }: ServerEvent): void {
+    const entry = this.entries.get(connectionKey(address));
+    if (!entry || address.path.length > 0) return;
+    if (kind === "returned") entry.monitor.retry();
+    else {
+      entry.historyKey = this.parts.pool.historyKey(address);
+      entry.monitor.startAfresh();
+    }
   }
 
   private entry(of: Address): Entry<K, M> {

@@ -31,6 +31,7 @@ const isGroup = (value: unknown, isTime: Check): value is GroupMemory =>
   typeof value.id === "string" &&
   isTime(value.takenAt) &&
   isListOf(value.waits, (wait) => isWait(wait, isTime)) &&
+  isListOf(value.logIds ?? [], (pair) => isListOf(pair, (part) => typeof part === "string")) &&
   isRecord(value.timeline) &&
   areOptional([value.timeline.partialUntil], isTime) &&
   isListOf(value.timeline.points, (point) => isPoint(point, isTime)) &&

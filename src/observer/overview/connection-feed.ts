@@ -1,3 +1,5 @@
+import { getOutage } from "../../connections/connection-state";
+import type { Outage } from "../../connections/outage";
 import type { SessionPool } from "../../connections/session-pool";
 import { type Address, connectionAddress } from "../../core/address";
 import { getTable } from "../../core/contract/place-page";
@@ -47,6 +49,7 @@ export class ConnectionFeed {
   private table?: PacedSubscription<TakenTable>;
   private tab?: string;
   private isOpen = false;
+  private outage?: Outage;
   /** The checks that leave a trace. Undefined until the open session has said so. */
   private traced?: readonly MonitoredFeature[];
 
@@ -76,6 +79,7 @@ export class ConnectionFeed {
     return {
       connection,
       isOpen,
+      outage: this.outage,
       health: this.health && read(this.health),
       metrics: parts.metrics.offer(address) && read(this.metrics),
       lag: check("lag", this.lag),
@@ -96,7 +100,10 @@ export class ConnectionFeed {
   update(): void {
     const { address, connection } = this;
     const { pool, health, metrics, lag, locks, trouble } = this.parts;
-    this.setOpen(pool.state(connection).state === "connected");
+    const state = pool.state(connection);
+    if (getOutage(state) !== this.outage) this.changed();
+    this.outage = getOutage(state);
+    this.setOpen(state.state === "connected");
     const { traced, isOpen } = this;
     const may = (feature: MonitoredFeature) =>
       this.offers(feature) && traced !== undefined && (!traced.includes(feature) || trouble.allowsTrace(connection));

@@ -1,3 +1,4 @@
+import type { Outage } from "../../connections/outage";
 import type { TabTable } from "../../core/contract/place-page";
 import type { Connection } from "../../core/contract/system";
 import type { Failure } from "../../core/failure";
@@ -22,6 +23,7 @@ export interface ConnectionOverview {
   readonly connection: Connection;
   /** True if the connection is open. Otherwise only its health is read, which also connects again. */
   readonly isOpen: boolean;
+  readonly outage?: Outage;
   readonly health?: Reading<HealthSnapshot>;
   readonly metrics?: Reading<MetricsSnapshot>;
   readonly lag?: Reading<LagSnapshot>;

@@ -20,6 +20,7 @@ interface HistoryParts {
 
 const createEntry = () => ({
   since: Date.now(),
+  hasResponded: false,
   health: new EndedFindings(sightHealth),
   lag: new EndedFindings(sightLag),
   locks: new EndedFindings(sightLocks),
@@ -35,7 +36,14 @@ export class TroubleHistory {
 
   constructor(private readonly parts: HistoryParts) {
     const { health, lag, locks } = parts;
-    health.onDidChange((address) => this.getEntry(address)?.health.add(health.monitor(address).last));
+    health.onDidChange((address) => {
+      const entry = this.getEntry(address);
+      if (!entry) return;
+      const snapshot = health.monitor(address).last;
+      entry.hasResponded ||= snapshot !== undefined && !snapshot.isUnread;
+      // A server that had not started yet has had no outage.
+      if (entry.hasResponded) entry.health.add(snapshot);
+    });
     locks.onDidChange((address) => this.getEntry(address)?.locks.add(locks.monitor(address).last));
     lag.onDidChange((address) => {
       const entry = this.getEntry(address);

@@ -84,7 +84,7 @@ export class PageReading {
   private isHistogramRequested = false;
   private readonly tabs = new Map<string, Subscription<Timed<{ readonly content: TabContent | undefined }>>>();
   private readonly readers = new WeakMap<LagSnapshot, TopicReaders>();
-  private readonly rate = new WriteRate();
+  private rate = new WriteRate();
   private readonly clock: Clock;
   private readonly stopListening: () => void;
 
@@ -119,6 +119,7 @@ export class PageReading {
       this.open(tab);
     }
     this.update();
+    if (tab === CONSUMERS_TAB && tab !== before && this.getConsumers().snapshot?.areAll === false) this.lag?.read();
   }
 
   /** Sets the scope of the histogram. Pass undefined if the search has no histogram. */
@@ -160,6 +161,24 @@ export class PageReading {
       if (isOptional || id === this.tab) this.tabs.get(id)?.refresh();
     if (this.tab === CONSUMERS_TAB) this.lag?.refresh();
     if (this.tab === SEARCH_TAB) this.histogram?.refresh();
+  }
+
+  /** Reads the parts again that have failed while the server was away. */
+  recover(): void {
+    for (const part of [this.summary, this.histogram, ...this.tabs.values()]) if (part?.state.failure) part.read();
+  }
+
+  /** Forgets all that was read, because the place was created again. */
+  startAfresh(): void {
+    for (const part of [this.summary, this.histogram, ...this.tabs.values()]) part?.dispose();
+    this.summary = undefined;
+    this.histogram = undefined;
+    this.previousHistogram = undefined;
+    this.tabs.clear();
+    this.rate = new WriteRate();
+    if (this.tab !== undefined) this.open(this.tab);
+    this.update();
+    this.parts.changed();
   }
 
   dispose(): void {
@@ -224,6 +243,7 @@ export class PageReading {
         intervalMs: chooseInterval(lag.monitor(address).lastReadMs),
         listener: changed,
         isSummary: true,
+        needsAssignments: true,
       });
     else if (tab !== SEARCH_TAB)
       getOrCreate(this.tabs, tab, () =>

@@ -33,6 +33,7 @@ export function subscribeToQueues(
       followConnection(monitor, connection, sessions.state(connection), closedFrom);
   });
   return Object.assign(monitor.subscribe(options), {
+    recover: () => monitor.retry(),
     dispose() {
       stopListening();
       monitor.dispose();

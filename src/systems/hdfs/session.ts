@@ -63,7 +63,7 @@ export async function openSession(connection: Connection, context: SessionContex
     fileCopy: hdfsFileCopy(editOptions),
     changes: hdfsChanges(client, call),
     diskUsage: hdfsDiskUsage(client, lister, call),
-    health: new HdfsHealth(servlets, endpoints, root(profile.id, name)),
+    health: new HdfsHealth(servlets, endpoints, root(profile.id, name), context.noteIds),
     overview: { sample: (signal) => readMetrics(servlets, endpoints, signal) },
     probe: hdfsProbe(readRevision, lister, directory),
     async children(parent, request, signal) {

@@ -59,6 +59,11 @@ export class Following implements Disposable {
     private readonly report: (error: unknown) => void,
   ) {
     this.subscriptions = [
+      {
+        dispose: observer.onServerEvent(({ kind }) => {
+          if (kind === "returned") this.retries.clear();
+        }),
+      },
       workspace.onDidChangeTextDocument(({ document, contentChanges }) => {
         const followed = this.followed.get(document.uri.toString());
         if (!followed || document.isDirty) return;

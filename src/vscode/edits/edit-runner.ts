@@ -1,7 +1,16 @@
 import { EventEmitter, l10n, window, workspace } from "vscode";
 import { type Address, formatAddress, root } from "../../core/address";
 import { noteConnection } from "../../core/address-mapping";
-import type { Answers, AppliedEdit, Edit, EditOutcome, EditPlan, EditSource, PlanUndo } from "../../core/contract/edit";
+import type {
+  Answers,
+  AppliedEdit,
+  Edit,
+  EditOutcome,
+  EditPlan,
+  EditSource,
+  PlanUndo,
+  WrittenRecord,
+} from "../../core/contract/edit";
 import type { Connection } from "../../core/contract/system";
 import { cancelled } from "../../core/deadline";
 import { isRoutine, layOutPlan } from "../../core/edits/edit-plan";
@@ -73,6 +82,12 @@ interface NextSteps {
   readonly correct?: Action;
 }
 
+/** The pages that show what an edit has read or written. */
+interface EditPages {
+  showPeek(queue: Address): Promise<void>;
+  showRecord(record: WrittenRecord): Promise<void>;
+}
+
 /** Runs every edit: asks for its inputs, plans, confirms, applies, reports the outcome and refreshes the views. */
 export class EditRunner {
   /** The input of edits that did not succeed, by edit and targets. It may hold secrets, so it is never stored. */
@@ -80,6 +95,9 @@ export class EditRunner {
   private readonly edited = new EventEmitter<readonly Address[]>();
   /** Gives the addresses that an edit has changed. Unlike the event of documents, it never comes from a poll. */
   readonly onDidEdit = this.edited.event;
+  private readonly wrote = new EventEmitter<readonly Address[]>();
+  /** Gives the addresses of `EditOutcome.appended`. */
+  readonly onDidWrite = this.wrote.event;
 
   constructor(
     private readonly services: Services,
@@ -89,7 +107,7 @@ export class EditRunner {
     private readonly skipped: SkippedQuestions,
     private readonly findView: (address: Address) => ClusterView | undefined,
     private readonly openDraft: (edit: Edit, target: Address) => Promise<void>,
-    private readonly showPeek: (queue: Address) => Promise<void>,
+    private readonly pages: EditPages,
   ) {}
 
   /**
@@ -389,7 +407,7 @@ export class EditRunner {
     // Revealing a row would take the focus from the editor, where the next Ctrl+Enter is pressed.
     this.refreshViews(isSending(edit) ? { ...outcome, reveal: undefined } : outcome);
     if (outcome.open) await openDocument(toUri(outcome.open), { preview: false });
-    if (outcome.peeked) await this.showPeek(outcome.peeked);
+    if (outcome.peeked) await this.pages.showPeek(outcome.peeked);
     if (lastCopy)
       await window.showTextDocument(await workspace.openTextDocument({ language: "json", content: lastCopy }), {
         preview: false,
@@ -417,6 +435,8 @@ export class EditRunner {
     const next = remedy ?? resume ?? (isUntouched ? correct : undefined);
     const actions = next && (failed.length || left.length) ? [next] : [];
     if (undo) actions.push({ title: l10n.t("Undo"), run: () => this.undo(at, undo, "report") });
+    const record = outcome.appended?.at(-1);
+    if (record) actions.push({ title: l10n.t("Show in Topic"), run: () => this.pages.showRecord(record) });
     await this.tell(edit, outcome, actions);
     return last;
   }
@@ -503,10 +523,11 @@ export class EditRunner {
     }).catch((error: unknown) => void report(error, this.services.log));
   }
 
-  private refreshViews({ changed, reveal }: EditOutcome): void {
+  private refreshViews({ changed, reveal, appended }: EditOutcome): void {
     for (const [view, own] of Map.groupBy(changed, (address) => this.findView(address))) view?.tree.showEdited(own);
     for (const address of changed) this.services.documents.refresh(toUri(address));
     this.edited.fire(changed);
+    if (appended) this.wrote.fire(appended.map(({ address }) => address));
     // A failure to reveal the new row is not a failure of the edit.
     if (reveal)
       void this.findView(reveal)

@@ -87,6 +87,10 @@ export class Branch {
     return this.isIdle() ? (this.listedAt ?? (this.freshness.confirmedAt || undefined)) : undefined;
   }
 
+  get isLoading(): boolean {
+    return this.running() !== undefined;
+  }
+
   private isIdle(): boolean {
     return this.takenAt !== 0 && !this.scanning && !this.running();
   }

@@ -6,7 +6,8 @@ import {
   type TreeItem,
   TreeItemCollapsibleState,
 } from "vscode";
-import { type Address, connectionAddress, formatAddress, toParentAddress } from "../../core/address";
+import type { ServerEvent } from "../../connections/connection-state";
+import { type Address, connectionAddress, containsAddress, formatAddress, toParentAddress } from "../../core/address";
 import { Listeners } from "../../core/collections/listeners";
 import { same } from "../../core/collections/same";
 import type { Connection, Node, System } from "../../core/contract/system";
@@ -27,6 +28,7 @@ import { LiveRows, type StaleRows } from "./live-rows";
 import { LostChildren } from "./lost-children";
 import { MovingAges } from "./moving-ages";
 import {
+  addressOfRow,
   type ConnectionRow,
   connectionOf,
   type Extra,
@@ -109,7 +111,11 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
       else this.changed.fire(row);
       this.reportExpanded();
     };
-    this.stopListening = [sessions.onDidChangeState(repaintConnection), overlay.onDidChange(() => this.repaint())];
+    this.stopListening = [
+      sessions.onDidChangeState(repaintConnection),
+      sessions.onServerEvent((event) => void this.followServer(event)),
+      overlay.onDidChange(() => this.repaint()),
+    ];
   }
 
   get filter(): string | undefined {
@@ -254,6 +260,22 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
       addresses.flatMap((address) => [address, toParentAddress(address) ?? address]).map(formatAddress),
     );
     for (const row of [...this.branches.keys()]) if (wanted.has(rowId(row))) this.expire(row, true);
+  }
+
+  /** Reloads what was replaced. After an outage, it reloads the rows that follow the server, and those that have failed. */
+  private async followServer({ kind, address }: ServerEvent): Promise<void> {
+    await this.waitForReveal();
+    const top = this.connections.get(formatAddress({ ...address, path: [] }));
+    if (!top) return;
+    const reloadsAll = kind === "replaced" || settings.followsServer(this.isProduction(top.connection));
+    const outdated = [...this.branches.values()].filter(
+      (branch) =>
+        containsAddress(address, addressOfRow(branch.row)) &&
+        !branch.isLoading &&
+        (reloadsAll || branch.level.hasFailed),
+    );
+    for (const branch of outdated) branch.expire(branch.row === top);
+    if (outdated.length > 0) this.changed.fire(outdated.map(({ row }) => row));
   }
 
   /** Shows the result of an edit, also in the counts of the rows above it. */

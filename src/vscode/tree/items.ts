@@ -1,6 +1,7 @@
 import { l10n, MarkdownString, ThemeColor, ThemeIcon, TreeItem, TreeItemCollapsibleState, version } from "vscode";
+import type { ConnectionState } from "../../connections/connection-state";
+import { getOutage, isNotRunning } from "../../connections/connection-state";
 import type { Color } from "../../connections/profile-fields";
-import type { ConnectionState } from "../../connections/session-pool";
 import { findMapping } from "../../core/address-mapping";
 import { shown } from "../../core/bytes";
 import type { Fact } from "../../core/contract/fact";
@@ -54,7 +55,7 @@ export function buildTreeItem(row: Row, look: (row: ParentRow) => ConnectionLook
       ? connectionItem(look(row), editable(row), extra)
       : row.type === "node"
         ? nodeItem(row.node, connectionOf(row), extra)
-        : noteItem(row);
+        : noteItem(row, look(row.parent));
   if (row.type === "node") item.command = buildClick(row);
   // Without an ID, VS Code identifies a row by its label and its parent.
   if (HAS_CHILD_IDS || row.type === "connection") item.id = rowId(row);
@@ -114,6 +115,7 @@ export function connectionVerdict(
 
 /** The colour stands for the profile, a lock for production, a warning for a failure. */
 export function connectionIcon({ state, color, production }: Omit<ConnectionLook, "label" | "endpoint">): ThemeIcon {
+  if (isNotRunning(state)) return new ThemeIcon("debug-disconnect", new ThemeColor(TONES.muted));
   if (state.state === "failed") return new ThemeIcon("warning", new ThemeColor("list.errorForeground"));
   return new ThemeIcon(production ? "lock" : "server", color && new ThemeColor(`charts.${color}`));
 }
@@ -142,8 +144,8 @@ function nodeItem(node: Node, connection: Connection, extra: Extra = {}): TreeIt
 export const formatAge = (stale: StaleRows | undefined): string =>
   stale ? localize(text("{0}: read {1} ago", stale.name, duration(stale.age))) : "";
 
-function noteItem(row: NoteRow): TreeItem {
-  const { label, icon, command, tooltip, color, title } = noteLook(row.note);
+function noteItem(row: NoteRow, connection: ConnectionLook): TreeItem {
+  const { label, icon, command, tooltip, color, title } = outageLook(row.note, connection) ?? noteLook(row.note);
   const item = new TreeItem(label, TreeItemCollapsibleState.None);
   item.iconPath = new ThemeIcon(icon, color ? new ThemeColor(color) : undefined);
   item.contextValue = row.note.kind === "partial" ? `note partial.${row.note.partial.state}` : `note ${row.note.kind}`;
@@ -159,6 +161,15 @@ interface NoteLook {
   readonly title?: string;
   readonly tooltip?: string | MarkdownString;
   readonly color?: string;
+}
+
+/** The calm note in place of the failure of a server that is not running. */
+function outageLook(note: Note, { state }: ConnectionLook): NoteLook | undefined {
+  const outage = getOutage(state);
+  if (note.kind !== "failure" || outage?.kind !== "notRunning") return undefined;
+  const { composeFile } = outage;
+  const label = composeFile ? l10n.t("Start it with {0}", composeFile) : l10n.t("Waiting for it to start");
+  return { ...noteLook(note), label, icon: "watch", color: TONES.muted };
 }
 
 function noteLook(note: Note): NoteLook {
@@ -237,6 +248,7 @@ export function stateWords(state: ConnectionState): string {
     case "connected":
       return l10n.t("connected");
     case "failed":
+      if (isNotRunning(state)) return l10n.t("not running");
       // The row has the address of the profile, which has responded.
       return state.failure.mapping ? l10n.t("advertised node unreachable") : failureWords(state.failure.code);
   }

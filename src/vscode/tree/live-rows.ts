@@ -1,4 +1,4 @@
-import { findPollStop } from "../../connections/session-pool";
+import { findPollStop } from "../../connections/connection-state";
 import { type Address, containsAddress } from "../../core/address";
 import { getOrCreate } from "../../core/collections/group-by";
 import type { Connection } from "../../core/contract/system";

@@ -11,8 +11,8 @@ import {
   type TreeView,
   window,
 } from "vscode";
+import type { ConnectionState } from "../../connections/connection-state";
 import type { Problem, Profile } from "../../connections/profile";
-import type { ConnectionState } from "../../connections/session-pool";
 import { same } from "../../core/collections/same";
 import type { Connection } from "../../core/contract/system";
 import { duration } from "../../core/text";

@@ -1,4 +1,5 @@
 import { type Disposable, l10n, MarkdownString, TreeItem, type TreeView, workspace } from "vscode";
+import { isNotRunning } from "../../connections/connection-state";
 import type { Profile } from "../../connections/profile";
 import { connectionAddress } from "../../core/address";
 import { getOrCreate } from "../../core/collections/group-by";
@@ -45,7 +46,7 @@ export class TroubleRows implements Disposable {
   private readonly expanded = new Map<{ readonly visible: boolean }, Set<string>>();
   /** The IDs of the profiles whose rows the user has collapsed. */
   private readonly collapsed = new Set<string>();
-  /** The connections that have been opened once. After a failure or “Disconnect”, only the user opens them again. */
+  /** The connections that have been opened once. After “Disconnect”, only the user opens them again. */
   private readonly opened = new WeakSet<Connection>();
   private readonly listeners = new Listeners<[rows: SummaryRow[] | undefined]>();
   /** Adds a listener, which gets the rows that look different, or undefined if some have come or gone. */
@@ -119,7 +120,8 @@ export class TroubleRows implements Disposable {
   private listTroubles({ id, connections }: Profile): ProfileTrouble[] {
     const failures = connections.flatMap((connection): ProfileTrouble[] => {
       const state = this.services.observer.state(connection);
-      return state.state === "failed" ? [{ level: "error", subject: connection.name, words: stateWords(state) }] : [];
+      if (state.state !== "failed") return [];
+      return [{ level: isNotRunning(state) ? "unknown" : "error", subject: connection.name, words: stateWords(state) }];
     });
     const found = (this.rows.get(id) ?? []).map(({ summary: { level, topic, words } }) => ({
       level,

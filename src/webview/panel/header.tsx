@@ -100,6 +100,7 @@ const ICONS = {
   paused: "debug-pause",
   backingOff: "clock",
   failed: "error",
+  notRunning: "clock",
   searching: "search",
 } as const;
 
@@ -129,6 +130,7 @@ function LiveSwitch({ model, state, frame }: PanelProps) {
   const { search = EVERYTHING, notifies = false, paused } = state.choices;
   const { live, count } = search;
   const isFollowing = live && !paused;
+  const liveIcon = state.status.problem ? "clock" : "live";
   return (
     <>
       {(count && !profiler) || (withoutLive && !live) ? null : (
@@ -138,7 +140,7 @@ function LiveSwitch({ model, state, frame }: PanelProps) {
           aria-pressed={isFollowing}
           onClick={() => (live && paused ? model.choose({ paused: false }) : model.search({ ...search, live: !live }))}
         >
-          <Icon name={isFollowing ? "live" : "play"} />
+          <Icon name={isFollowing ? liveIcon : "play"} />
           {words.live}
         </button>
       )}

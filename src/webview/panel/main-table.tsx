@@ -84,7 +84,7 @@ export function MainTable({
             }
           />
           {lines.length > 0 ? null : isLoading ? (
-            state.status.state !== "failed" && <Skeleton rows={12}>{words.waiting}</Skeleton>
+            !state.status.problem && <Skeleton rows={12}>{words.waiting}</Skeleton>
           ) : isFiltered ? (
             <NoMatch model={model} />
           ) : (

@@ -15,15 +15,18 @@ interface ProblemStripProps {
   readonly onAction: (action: string, row: string) => void;
 }
 
+const TONES: Partial<Record<Status["state"], string>> = { failed: "error", notRunning: "info" };
+
 /** The failure of the last refresh. The element is always present, so that screen readers announce its content. */
 export function ProblemStrip({ status: { problem, state }, takenAt, onRetry, onAction }: ProblemStripProps) {
   const panel = usePanel();
   const { words } = panel;
+  const tone = TONES[state] ?? "warning";
   return (
     <div role="status" class="strips">
       {problem ? (
-        <div class={`strip strip-${state === "failed" ? "error" : "warning"}`}>
-          <Icon name={state === "failed" ? "error" : "warning"} />
+        <div class={`strip strip-${tone}`}>
+          <Icon name={tone} />
           <p>
             <strong>{problem.what}</strong> {problem.why} {problem.fix}{" "}
             {takenAt === undefined ? null : fill(words.lastGood, moment(takenAt, panel, Date.now()))}

@@ -23,6 +23,7 @@ export const WORDS = {
   paused: translate("Paused"),
   backingOff: translate("Throttled"),
   failed: translate("Failed"),
+  notRunning: translate("Not running"),
   searching: translate("Searching…"),
   nextIn: translate("next refresh in {0}"),
   pause: translate("Pause"),

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { ConnectionState } from "../../../src/connections/session-pool";
+import type { ConnectionState } from "../../../src/connections/connection-state";
 import { type Address, child, root } from "../../../src/core/address";
 import type { LevelSignal, Node, PageRequest } from "../../../src/core/contract/system";
 import { coverageOf } from "../../../src/core/coverage";

@@ -16,6 +16,8 @@ export interface GroupMemory {
   readonly takenAt: number;
   readonly waits: readonly WaitMemory[];
   readonly timeline: TimelineMemory;
+  /** The IDs of the topics that all this was measured in. Versions before 0.9.0 did not store them. */
+  readonly logIds?: readonly (readonly [topic: string, id: string])[];
 }
 
 /** A partition or queue in which work was waiting. */

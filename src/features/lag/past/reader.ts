@@ -68,6 +68,13 @@ export class PastReader {
     this.retryAt = 0;
   }
 
+  /** Returns a reader that has read nothing yet. A request that is still waiting passes to it. */
+  startOver(): PastReader {
+    const reader = new PastReader(this.parts);
+    if (this.requestedMs !== undefined) reader.request(this.requestedMs);
+    return reader;
+  }
+
   /** Reads a group's recent past again, for the exact time and cause of a change. */
   outdate(id: string): void {
     const asked = this.asked.get(id);

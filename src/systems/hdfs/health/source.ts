@@ -1,5 +1,6 @@
 import type { Address } from "../../../core/address";
 import type { HealthSample, HealthSource } from "../../../core/contract/health";
+import type { SessionContext } from "../../../core/contract/system";
 import { Failure, isFailure, isUnanswered } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { formatHostPort } from "../../kit/fields";
@@ -34,6 +35,7 @@ export class HdfsHealth implements HealthSource {
     private readonly servlets: Servlets,
     private readonly endpoints: readonly [Endpoint, ...Endpoint[]],
     private readonly root: Address,
+    private readonly noteIds?: SessionContext["noteIds"],
   ) {
     this.recentSettings = new RecentCache(SETTINGS_TTL_MS, endpoints.length);
   }
@@ -58,6 +60,7 @@ export class HdfsHealth implements HealthSource {
     const info = bestInfo(own);
     if (info) this.witnesses = pickWitnesses(info.dataNodes, staleMs);
     if (info) this.identity = { clusterId: info.clusterId, blockPoolId: info.blockPoolId };
+    this.noteIds?.({ cluster: { clusterId: info?.clusterId } });
     const needsWitnesses = matches.some(({ reading }) => !reading || isFailure(reading.report));
 
     const readingMatches = Promise.all(matches.map((match) => this.readMatch(match, own, signal)));

@@ -1,4 +1,5 @@
 import type { TlsSettings } from "../../../core/contract/server";
+import type { ServerIds } from "../../../core/contract/server-ids";
 import type { SessionContext } from "../../../core/contract/system";
 import { withDeadline } from "../../../core/deadline";
 import { type Failure, hasCode, isFailure } from "../../../core/failure";
@@ -21,7 +22,7 @@ export interface ClusterOptions {
   readonly bootstrap: readonly HostPort[];
   readonly hostMap: HostMap;
   readonly security: { readonly tls?: TlsSettings; readonly sasl?: Mechanism };
-  readonly context: Pick<SessionContext, "dial" | "timeout" | "log" | "sent" | "rejectedLogins">;
+  readonly context: Pick<SessionContext, "dial" | "timeout" | "log" | "sent" | "rejectedLogins" | "noteIds">;
   /** The changes that one edit may send in addition to reads. They are never sent twice. */
   readonly permit?: Permit;
 }
@@ -92,6 +93,11 @@ export class Cluster {
   /** Stores the brokers that the cluster announces, and what tells it from other clusters. */
   announce(view: ClusterView, hasAllTopics: boolean): void {
     this.router.directory.learn(view, hasAllTopics);
+  }
+
+  /** See `SessionContext.noteIds`. */
+  noteIds(ids: ServerIds): void {
+    this.options.context.noteIds?.(ids);
   }
 
   /** The address of the connection to a broker, before `hostMap` is applied. */

@@ -1,4 +1,5 @@
 import { getOrCreate } from "../../../core/collections/group-by";
+import type { ServerIds } from "../../../core/contract/server-ids";
 import { pause } from "../../../core/deadline";
 import { withMissingTopic } from "../../../core/edits/missing-topic";
 import { Failure, hasCode, orFailure } from "../../../core/failure";
@@ -111,7 +112,21 @@ export async function fetchUnsortedMetadata(
   const response = await cluster.ask("Metadata", fields, WITHOUT_CREATING, { list: "topics", cache, take });
   const metadata = readMetadata(response, found);
   cluster.announce(metadata, names === "all");
+  cluster.noteIds(listIds(metadata));
   return metadata;
+}
+
+/**
+ * All containers of Apache's image have the same cluster ID by default, so the topic of the groups identifies the
+ * cluster too. Its absence counts only with a single broker, since one of several may not have heard of it yet.
+ */
+function listIds({ clusterId, brokers, topics }: UnsortedMetadata): ServerIds {
+  const groups = topics.get(GROUPS_TOPIC);
+  const hasNoGroups = groups !== undefined && isAbsent(groups) && brokers.length === 1;
+  return {
+    cluster: { clusterId, groups: hasNoGroups ? null : groups?.id },
+    places: { parent: ["topics"], items: topics.values() },
+  };
 }
 
 const cachedTopics = new WeakMap<Fields, Topic>();

@@ -193,6 +193,7 @@ class Sampler {
       groups: denied.length ? [...groups, ...denied].sort((one, other) => compareNames(one.id, other.id)) : groups,
       // Without Describe for the cluster, a user sees only the groups that they may describe, and no sign of more.
       missing: missingParts(cluster, listed, topics, (operations & DESCRIBE) !== 0),
+      logIds: { byTopic: new Map(topics.map(({ name, id }) => [name, id])), groupsTopic: GROUPS_TOPIC },
     };
   }
 

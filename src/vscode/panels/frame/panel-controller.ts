@@ -1,22 +1,25 @@
-import { type Address, formatAddress, parseAddress } from "../../../core/address";
+import type { ServerEvent } from "../../../connections/connection-state";
+import { type Address, containsAddress, formatAddress, parseAddress, shownPath } from "../../../core/address";
 import { same } from "../../../core/collections/same";
 import { Failure } from "../../../core/failure";
-import { type LocaleContext, render, text } from "../../../core/text";
+import { mayEndByItself } from "../../../core/polling";
+import { clockTime, type LocaleContext, render, type Text, text } from "../../../core/text";
 import { unreadableMessage } from "../../../core/wording/unreadable-message";
 import type { MonitorState } from "../../../features/subscription";
-import type { Choices, Frame, Status, ToPanel } from "../../../webview/panel/protocol/messages";
+import type { Choices, Frame, ToPanel } from "../../../webview/panel/protocol/messages";
 import { OPEN_RULE } from "../../../webview/panel/protocol/sections";
 import type { CellAction, CellEdit } from "../../../webview/panel/protocol/table";
 import { buildQuery, EVERYTHING } from "../../../webview/panel/search/choices";
 import { type Action, type ProfileChip, SWITCH_PROFILE } from "../../../webview/shared/heading";
-import { OFFER_MAPPING, OPEN_LINK, readMappingRow, writeFailureLink, writeMappingLink } from "./failure-link";
+import { OFFER_MAPPING, OPEN_LINK, readMappingRow } from "./failure-link";
 import { FieldColumns } from "./field-columns";
 import { type ItemHost, ItemMenus } from "./item-menus";
 import type { KeptFields } from "./kept-fields";
 import type { Details, InitialChoices, PanelKind, PanelSubscription, RowView, Table } from "./kind";
 import { intervals, panelWords, RowDiff, readMessage } from "./messages";
 import { pinTimes } from "./pin-times";
-import { hasContent } from "./table-writer";
+import { toStatus } from "./status";
+import { hasContent, TableWriter } from "./table-writer";
 import { type AnyKind, selectTab } from "./tabs/select-tab";
 import { filterByCell } from "./values/cell-filter";
 import { requireText } from "./values/cell-value";
@@ -35,6 +38,8 @@ interface PanelHost {
   /** Gives the page the focus if its tab is still the active one. VS Code does not do that after a dialog. */
   refocus?(): void;
   post(message: ToPanel): void;
+  /** Says that the page's server is not running, or returns undefined if that is not known. */
+  describeNotRunning?(): Text | undefined;
   /** See `Sessions.allowRetry`. */
   allowRetry(): void;
   reader(timeZone: string | undefined): LocaleContext;
@@ -83,6 +88,11 @@ export class PanelController<S> {
   private details: ToPanel | undefined;
   /** The number of the latest table update. An older one that finishes later is not sent. */
   private update = 0;
+  /** These two are true from an event of the server until the page is shown. */
+  private hasServerReturned = false;
+  private isOutdated = false;
+  /** The last place of this page that was created again, and when that was noticed. */
+  private replaced?: { readonly name: string; readonly at: number };
 
   constructor(
     private readonly page: AnyKind<S>,
@@ -141,6 +151,35 @@ export class PanelController<S> {
   refresh(): void {
     this.host.allowRetry();
     this.subscription?.refresh();
+  }
+
+  /** Repeats a failed read when its server returns, and starts afresh when its data was replaced. */
+  followServer({ kind, address }: ServerEvent): void {
+    if (kind === "returned") {
+      this.hasServerReturned = true;
+      this.recover();
+      return;
+    }
+    const isInside = containsAddress(address, this.connection);
+    if (this.subscription?.startAfresh) this.subscription.startAfresh(address);
+    else this.isOutdated ||= isInside;
+    this.recover();
+    if (address.path.length === 0 || !(isInside || containsAddress(this.connection, address))) return;
+    this.replaced = { name: shownPath(address.path.slice(-1)), at: Date.now() };
+    this.rewriteTable();
+  }
+
+  showWritten(records: readonly Address[]): void {
+    this.subscription?.showWritten?.(records);
+  }
+
+  /** Opens the details of a row, without reading again. */
+  openRow(open: string): void {
+    if (!this.ready) this.wanted = { ...this.wanted, open };
+    else {
+      this.host.post({ type: "show", open });
+      this.choose({ ...this.choices, open });
+    }
   }
 
   /** Runs an action on the open row. Returns false if no row is open. */
@@ -232,7 +271,19 @@ export class PanelController<S> {
     const subscription = this.subscribe();
     // A panel that was paused before a reload needs one snapshot to show anything.
     if (this.choices.paused && this.state.snapshot === undefined) subscription.read();
+    this.recover();
     this.stateChanged();
+  }
+
+  /** Reads what the server's events have made necessary. A hidden page waits, and one with a monitor has that do it. */
+  private recover(): void {
+    if (!this.ready || this.choices.paused) return;
+    const hasFailed = this.hasServerReturned && mayEndByItself(this.state.failure);
+    const { subscription, isOutdated } = this;
+    this.hasServerReturned = false;
+    this.isOutdated = false;
+    if (hasFailed && subscription?.recover) subscription.recover();
+    else if ((hasFailed || isOutdated) && this.frame?.updates) subscription?.refresh();
   }
 
   /** Starts or resumes reading, as the choices say. */
@@ -268,6 +319,7 @@ export class PanelController<S> {
     if (!this.ready) return;
     if (choices.intervalMs !== before.intervalMs || choices.paused !== before.paused) {
       this.subscription?.set({ intervalMs: choices.intervalMs, paused: choices.paused });
+      this.recover();
     }
     this.subscription?.choose?.(this.choices);
     if (choices.open !== before.open) this.rowOpened();
@@ -416,7 +468,13 @@ export class PanelController<S> {
     const { snapshot } = this.state;
     if (snapshot !== undefined && snapshot !== this.shown?.snapshot) this.sendTable();
     if (snapshot === undefined && this.shown) this.clearTable();
-    this.host.post({ type: "status", status: toStatus(this.state, this.view().reader) });
+    this.sendStatus();
+  }
+
+  sendStatus(): void {
+    if (!this.ready) return;
+    const status = toStatus(this.state, this.view().reader, this.host.describeNotRunning?.());
+    this.host.post({ type: "status", status });
   }
 
   private currentFrame(): Frame {
@@ -431,6 +489,13 @@ export class PanelController<S> {
     const offered = intervals(reader, this.choices.intervalMs);
     const profiles = this.host.listChips?.();
     const heading = { ...parts.heading, ...(profiles && { profiles }) };
+    if (this.replaced) {
+      const { name, at } = this.replaced;
+      const fact = new TableWriter(reader).fact(text("{0} was created again, noticed at {1}", name, clockTime(at)), {
+        tone: "info",
+      });
+      heading.facts = [...(heading.facts ?? []), fact];
+    }
     return { title: this.host.title, ...parts, heading, intervals: offered, words, locale: reader.locale };
   }
 
@@ -533,14 +598,3 @@ const goneDetails = (title: string, message: string): Details => ({
   sections: [{ kind: "sentences", id: "gone", lines: [{ text: message }] }],
   actions: [],
 });
-
-function toStatus<S>({ status, nextAt, failure }: MonitorState<S>, reader: LocaleContext): Status {
-  const problem = failure && {
-    what: render(failure.what, reader),
-    ...(failure.why ? { why: render(failure.why, reader) } : {}),
-    ...(failure.fix ? { fix: render(failure.fix, reader) } : {}),
-    ...writeFailureLink(failure.link, (title) => render(title, reader)),
-    ...writeMappingLink(failure.what, (title) => render(title, reader)),
-  };
-  return { state: status, ...(nextAt === undefined ? {} : { nextAt }), ...(problem ? { problem } : {}) };
-}

@@ -1,7 +1,10 @@
 import { type Disposable, type Tab, TabInputWebview, ViewColumn, type WebviewPanel, window } from "vscode";
-import { type Address, formatAddress, parseAddress, shownPath } from "../../../core/address";
+import { getOutage } from "../../../connections/connection-state";
+import { describeNotRunning } from "../../../connections/outage";
+import { type Address, connectionAddress, formatAddress, parseAddress, shownPath } from "../../../core/address";
+import type { Text } from "../../../core/text";
 import { features } from "../../../features/features";
-import { findSystem, labelPath, offering } from "../../../systems/index";
+import { connectionLabel, findSystem, labelPath, offering } from "../../../systems/index";
 import type { Choices } from "../../../webview/panel/protocol/messages";
 import { EVERYTHING } from "../../../webview/panel/search/choices";
 import { copyText } from "../../command-kit/copy-value";
@@ -31,6 +34,7 @@ import { deliverTable } from "./values/deliver-table";
 type PanelsContext = ItemContext & Pick<FeatureContext, "report">;
 
 interface OpenPanel<S> {
+  readonly address: Address;
   readonly tab: PanelTab;
   readonly conversation: PanelController<S>;
 }
@@ -48,7 +52,7 @@ const TITLE_CHOICES: readonly InitialChoices[] = [
  */
 export class Panels<S> implements Disposable {
   private readonly open = new Map<string, OpenPanel<S>>();
-  private readonly stopListening: () => void;
+  private readonly stopListening: readonly (() => void)[];
 
   /** @param preview The shared preview tab. Without it, this kind always opens a tab of its own. */
   constructor(
@@ -57,9 +61,37 @@ export class Panels<S> implements Disposable {
     private readonly intervalMs: () => number,
     private readonly preview?: Preview,
   ) {
-    this.stopListening = context.services.profiles.onDidChange(() => {
-      for (const { conversation } of this.open.values()) conversation.updateProfile();
-    });
+    const { profiles, observer } = context.services;
+    this.stopListening = [
+      profiles.onDidChange(() => {
+        for (const { conversation } of this.open.values()) conversation.updateProfile();
+      }),
+      observer.reconnector.addViewer((connection) =>
+        this.listAbout(connectionAddress(connection)).some(({ tab }) => tab.panel.visible),
+      ),
+      observer.onDidChangeState((connection) => {
+        for (const { conversation } of this.listAbout(connectionAddress(connection))) conversation.sendStatus();
+      }),
+      observer.onServerEvent((event) => {
+        for (const { conversation } of this.listAbout(event.address)) conversation.followServer(event);
+      }),
+    ];
+  }
+
+  /** The panels of an address's connection, and those of its whole profile. */
+  private listAbout({ profile, connection }: Address): OpenPanel<S>[] {
+    return [...this.open.values()].filter(
+      ({ address }) => address.profile === profile && [connection, ""].includes(address.connection),
+    );
+  }
+
+  /** Lets the open pages show the records that an edit has written. */
+  showWritten(records: readonly Address[]): void {
+    for (const { conversation } of this.open.values()) conversation.showWritten(records);
+  }
+
+  openRow(page: Address, row: string): void {
+    this.open.get(formatAddress(page))?.conversation.openRow(row);
   }
 
   /** Opens the panel of a connection in a tab that stays, or brings it to the front. */
@@ -143,6 +175,7 @@ export class Panels<S> implements Disposable {
 
   private createTab(webview: WebviewPanel, isPreview: boolean): PanelTab {
     const tab = new PanelTab(webview, this.context.extension.extensionUri, isPreview);
+    webview.onDidChangeViewState(() => this.context.services.observer.reconnector.update());
     if (isPreview) this.preview?.adopt(tab);
     return tab;
   }
@@ -227,8 +260,9 @@ export class Panels<S> implements Disposable {
         : controller;
       return { kind: this.kind.id, controller, conversation, onEnd: () => this.open.delete(key) };
     });
-    const panel = { tab, conversation: controller };
+    const panel = { address: connection, tab, conversation: controller };
     this.open.set(key, panel);
+    this.context.services.observer.reconnector.update();
     return panel;
   }
 
@@ -258,6 +292,7 @@ export class Panels<S> implements Disposable {
         items: createItemHost(this.context),
         post: port.post,
         refocus: port.refocus,
+        describeNotRunning: () => this.describeNotRunning(connection),
         allowRetry: () => services.observer.allowRetry(),
         reader: (timeZone) => ({ ...reader(), ...(timeZone ? { timeZone } : {}) }),
         attempt: (work) => void work().catch(report),
@@ -269,6 +304,15 @@ export class Panels<S> implements Disposable {
       },
       kept,
     );
+  }
+
+  /** A page that only the user may start, such as the profiler, keeps its own failure. */
+  private describeNotRunning(address: Address): Text | undefined {
+    const { observer } = this.context.services;
+    const connection = observer.connection(address);
+    const outage = connection && getOutage(observer.state(connection));
+    if (!connection || outage?.kind !== "notRunning" || this.kind.needsRequest?.(address)) return undefined;
+    return describeNotRunning([connectionLabel(connection)], outage.composeFile);
   }
 
   private title(connection: Address, choices: InitialChoices, withProfile = this.namesProfile): string {
@@ -306,7 +350,7 @@ export class Panels<S> implements Disposable {
   }
 
   dispose(): void {
-    this.stopListening();
+    for (const stop of this.stopListening) stop();
     for (const { tab } of [...this.open.values()]) tab.dispose();
   }
 }

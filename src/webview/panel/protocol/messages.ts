@@ -215,7 +215,7 @@ export type ToPage =
   | { readonly type: "tab"; readonly tab: SavedTab };
 
 export interface Status {
-  readonly state: "waiting" | "live" | "paused" | "backingOff" | "failed" | "searching" | "done";
+  readonly state: "waiting" | "live" | "paused" | "backingOff" | "failed" | "notRunning" | "searching" | "done";
   /** The time of the next refresh, in milliseconds since 1970. */
   readonly nextAt?: number;
   /** The failure of the last refresh, which is shown above the old data. */

@@ -27,7 +27,8 @@ export function SearchCaveats({ model, search, listsPlaces }: ProgressProps & { 
       ) : null}
       {only && (needsAttention(only) || (only.state === "failed" && only.text)) ? (
         <p class="search-state">
-          <Icon name={chooseIcon(only)} />
+          {/* The strip above has the failure of the only place. */}
+          <Icon name={only.state === "failed" ? "info" : chooseIcon(only)} />
           <PlaceProgress model={model} place={only} />
         </p>
       ) : null}

@@ -1,4 +1,4 @@
-import type { EditOutcome } from "../../../../core/contract/edit";
+import type { EditOutcome, WrittenRecord } from "../../../../core/contract/edit";
 import { noUndo } from "../../../../core/edits/undo";
 import { Failure } from "../../../../core/failure";
 import { type Text, text } from "../../../../core/text";
@@ -123,8 +123,8 @@ function buildOutcome(
   const { error, offset, message } = produced;
   if (!error) {
     const done = [text("The record was written to {0}, partition {1}, offset {2}.", topic, partition, String(offset))];
-    const reveal = addressIn(context, "topics", topic, String(partition), String(offset));
-    return { done, failed: [], left: [], changed, reveal };
+    const record = locateRecord(context, topic, partition, offset);
+    return { done, failed: [], left: [], changed, reveal: record.address, appended: [record] };
   }
   if (!mayBeWritten(produced)) throw refusal(error, nothing, message);
   const what =
@@ -149,3 +149,15 @@ const MAY_BE_WRITTEN: ReadonlySet<number> = new Set([-1, 7, 13, 20, 56]);
 
 /** Whether records may exist although Kafka has answered with an error. With an offset, the leader has written them. */
 export const mayBeWritten = ({ error, offset }: Produced): boolean => offset >= 0n || MAY_BE_WRITTEN.has(error);
+
+export const locateRecord = (
+  context: KafkaEditContext,
+  topic: string,
+  partition: number,
+  offset: bigint,
+): WrittenRecord => ({
+  address: addressIn(context, "topics", topic, String(partition), String(offset)),
+  topic: addressIn(context, "topics", topic),
+  partition,
+  offset,
+});

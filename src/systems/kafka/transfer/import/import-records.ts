@@ -10,7 +10,7 @@ import { foreignResumePoint, LOOSE_POSITION } from "../../../kit/transfer/resume
 import { addressIn } from "../../call-context";
 import { type KafkaEditContext, type KafkaEditOptions, withEditContext } from "../../edits/context";
 import { compactionLoss } from "../../edits/produce/compaction";
-import { NO_UNDO_OF_RECORDS } from "../../edits/produce/write-record";
+import { locateRecord, NO_UNDO_OF_RECORDS } from "../../edits/produce/write-record";
 import { describeOwners } from "../../edits/topic-owner";
 import { openRecordFile } from "../files/open-file";
 import type { RecordFile } from "../files/record-file";
@@ -219,6 +219,9 @@ async function applyImport(
     left,
     changed: lanes.map(({ destination, partition }) =>
       addressIn(context, "topics", destination.topic.name, `${partition}`),
+    ),
+    appended: [...sender.lastOffsets].map(([{ destination, partition }, offset]) =>
+      locateRecord(context, destination.topic.name, partition, offset),
     ),
     rest: unsent ? buildDraft({ ...plan, sideEffects }) : undefined,
   };

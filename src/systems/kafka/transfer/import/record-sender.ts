@@ -37,6 +37,8 @@ export class RecordSender {
   failure: Failure | undefined;
   /** the batch without a response, which counts as passed */
   unconfirmed: { readonly lane: Lane; readonly count: number } | undefined;
+  /** The offset of the last confirmed record of each lane. */
+  readonly lastOffsets = new Map<Lane, bigint>();
   private maxBytes: number;
   private needsSmallerBatches = false;
   private hasLargeBatch = false;
@@ -120,7 +122,8 @@ export class RecordSender {
     const { count, size } = builder;
     this.listener.onSending(count);
     try {
-      await this.write(lane, builder.finish());
+      const firstOffset = await this.write(lane, builder.finish());
+      this.lastOffsets.set(lane, firstOffset + BigInt(count - 1));
       lane.passed += count;
       this.spareMemory.push(memory);
       this.sent += count;
@@ -150,14 +153,14 @@ export class RecordSender {
     }
   }
 
-  /** Writes all records of a batch or none. Throws an `UncertainFailure` if that is not known. */
-  private async write(lane: Lane, batch: Buffer, isCompressed = false): Promise<void> {
+  /** Writes all records of a batch or none, and returns the first offset. Throws an `UncertainFailure` if in doubt. */
+  private async write(lane: Lane, batch: Buffer, isCompressed = false): Promise<bigint> {
     const {
       destination: { topic },
       partition,
     } = lane;
     const produced = await produce(this.context, { topic, partition, byKey: true }, batch);
-    if (!produced.error) return;
+    if (!produced.error) return produced.offset;
     if (mayBeWritten(produced)) throw uncertainResponse(produced.error, produced.message);
     const failure = refusal(produced.error, nothingWritten(topic.name, partition), produced.message);
     // max.message.bytes limits the batch as it is compressed.

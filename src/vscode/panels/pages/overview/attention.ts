@@ -1,8 +1,9 @@
 // The block “Needs attention”: the findings of all connections, the worst first.
 
+import { describeNotRunning } from "../../../../connections/outage";
 import type { Problem } from "../../../../connections/profile";
 import { clip } from "../../../../core/bytes";
-import { count, plural, type Text, text } from "../../../../core/text";
+import { count, joinSentences, plural, type Text, text } from "../../../../core/text";
 import { abbreviateNames } from "../../../../core/wording/abbreviate-names";
 import { formatCause } from "../../../../features/lag/advice";
 import { LAG_NOTES } from "../../../../features/lag/notes";
@@ -12,6 +13,7 @@ import type { ConnectionOverview, OverviewSnapshot } from "../../../../observer/
 import { connectionLabel } from "../../../../systems/index";
 import type { Block, Card } from "../../../../webview/panel/protocol/overview";
 import type { Sentence } from "../../../../webview/panel/protocol/sections";
+import { CONTINUES_BY_ITSELF } from "../../frame/status";
 import type { TableWriter } from "../../frame/table-writer";
 import { needsLook } from "../lag/group-rows";
 import { describeChecks, needsConsent } from "./checks";
@@ -52,6 +54,7 @@ export function buildAttention(
     ...connections.filter(needsConsent).map((one) => askForConsent(one, write)),
   ];
   const remarks = [
+    ...noteStopped(connections, write),
     ...further.flatMap((own) => noteFurther(own, write)),
     ...describeChecks(snapshot, findings > 0, write),
     ...connections.flatMap((one) => writeNotes(one, write)),
@@ -94,6 +97,17 @@ const writeProblem = ({ field, why }: Problem, at: number, write: TableWriter): 
   text: write.say(text("{0} {1}", field, why)),
   buttons: [{ label: write.say(text("Open Settings")), action: OPEN_SETTINGS, row: "" }],
 });
+
+/** One line for all servers that are not running, or one for each Compose file that defines some of them. */
+function noteStopped(connections: readonly ConnectionOverview[], write: TableWriter): Sentence[] {
+  const stopped = connections.flatMap(({ connection, outage }) =>
+    outage?.kind === "notRunning" ? { name: connectionLabel(connection), file: outage.composeFile } : [],
+  );
+  return [...Map.groupBy(stopped, ({ file }) => file)].map(([file, own]) => {
+    const names = own.map(({ name }) => name);
+    return { text: write.say(joinSentences(describeNotRunning(names, file), CONTINUES_BY_ITSELF)), tone: "info" };
+  });
+}
 
 function noteFurther(concerns: readonly Concern[], write: TableWriter): Sentence[] {
   return concerns.slice(0, 1).map(({ topic, connection, severity }) => ({

@@ -8,7 +8,7 @@ import type { ConnectionOverview, OverviewSnapshot, Reading } from "../../../../
 import { connectionLabel } from "../../../../systems/index";
 import type { Sentence } from "../../../../webview/panel/protocol/sections";
 import { appendIgnored, type TableWriter } from "../../frame/table-writer";
-import { getHealth } from "./concerns";
+import { getHealth, isStopped } from "./concerns";
 
 const MAX_REASONS = 5;
 
@@ -69,12 +69,13 @@ export function describeChecks(
   hasFindings: boolean,
   write: TableWriter,
 ): Sentence[] {
-  const all = connections.map(listChecks);
+  const all = connections.filter((one) => !isStopped(one)).map(listChecks);
   const nameAll = (some: readonly Checks[]) => some.map(({ name }) => name).join(", ");
   const [pending, partial] = [all.filter((one) => one.isPending), all.filter(({ gaps }) => gaps.length)];
   const measuring = all.reduce((sum, one) => sum + one.measuring, 0);
   const isFinished = !pending.length && !measuring;
-  const isComplete = isFinished && !partial.length && !all.some((one) => one.needsConsent);
+  const isComplete =
+    isFinished && all.length === connections.length && !partial.length && !all.some((one) => one.needsConsent);
   const checked = hasFindings || !isFinished ? undefined : formatChecked(all);
   const progress = [
     ...(checked ? [text("No problem found. Checked: {0}.", checked)] : []),

@@ -60,6 +60,8 @@ export function getHealth({ health }: ConnectionOverview): Health | undefined {
 /** The monitor of health reports a lost connection as a verdict, so this failure comes from the user's Disconnect. */
 export const isDisconnected = ({ health }: ConnectionOverview): boolean => health?.failure?.code === "closed";
 
+export const isStopped = ({ outage }: ConnectionOverview): boolean => outage?.kind === "notRunning";
+
 export const listConcerns = (overview: ConnectionOverview): Concern[] => [
   ...listHealthConcerns(overview),
   ...listLagConcerns(overview),
@@ -69,7 +71,7 @@ export const listConcerns = (overview: ConnectionOverview): Concern[] => [
 function listHealthConcerns(overview: ConnectionOverview): Concern[] {
   const { connection } = overview;
   const health = getHealth(overview);
-  if (!health || isDisconnected(overview)) return [];
+  if (!health || isDisconnected(overview) || isStopped(overview)) return [];
   const [action, button] = health.isUnread
     ? (["test", text("Test Connection")] as const)
     : (["health", text("Show Health")] as const);

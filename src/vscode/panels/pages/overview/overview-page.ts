@@ -10,10 +10,10 @@ import { type FrameParts, NO_ROWS, type Table } from "../../frame/kind";
 import { type StateWord, TableWriter } from "../../frame/table-writer";
 import { STATES } from "../health/health-rows";
 import { buildAttention } from "./attention";
-import { getHealth, isDisconnected } from "./concerns";
+import { getHealth, isDisconnected, isStopped } from "./concerns";
 import { buildFlows } from "./flow";
 import { buildRecent } from "./recent";
-import { buildServers } from "./servers";
+import { buildServers, NOT_RUNNING } from "./servers";
 
 /** The commands of a profile that its page offers. The first is a button. */
 export const PROFILE_COMMANDS = [
@@ -56,10 +56,11 @@ const DISCONNECTED: StateWord = { word: text("Disconnected"), tone: "muted" };
 /** "Degraded: Kafka", "Available: Redis, HDFS", the worst first. */
 function listStates(connections: readonly ConnectionOverview[], write: TableWriter): Fact[] {
   const byState = Map.groupBy(connections, (one) => {
+    if (isStopped(one)) return NOT_RUNNING;
     const health = getHealth(one);
     return isDisconnected(one) ? DISCONNECTED : health?.isUnread ? UNREAD : health && STATES[health.level];
   });
-  return [UNREAD, ...HEALTH_STATES.map((level) => STATES[level]), DISCONNECTED].flatMap((state) => {
+  return [UNREAD, ...HEALTH_STATES.map((level) => STATES[level]), NOT_RUNNING, DISCONNECTED].flatMap((state) => {
     const names = byState.get(state)?.map(({ connection }) => connectionLabel(connection));
     const tone = state.tone === "ok" ? undefined : state.tone;
     return names ? { text: write.say(text("{0}: {1}", state.word, "{0}")), value: abbreviateNames(names), tone } : [];

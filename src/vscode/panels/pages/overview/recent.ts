@@ -10,7 +10,7 @@ import type { Block, Card } from "../../../../webview/panel/protocol/overview";
 import type { Sentence } from "../../../../webview/panel/protocol/sections";
 import type { TableWriter } from "../../frame/table-writer";
 import { groupName } from "../lag/kinds";
-import { MAX_NAME_LENGTH } from "./concerns";
+import { isStopped, MAX_NAME_LENGTH } from "./concerns";
 import { locate, type OverviewAction, writeLink } from "./links";
 
 export const READ_PAST = "readPast";
@@ -43,7 +43,7 @@ const PAGES: Readonly<Record<EndedTrouble["kind"], Page>> = {
 
 export function buildRecent(connections: readonly ConnectionOverview[], write: TableWriter): Block | undefined {
   const watched = connections.flatMap(({ recent }) => recent?.watchedSince ?? []);
-  if (!watched.length) return undefined;
+  if (!watched.length || connections.every(isStopped)) return undefined;
   const kinds = connections.flatMap((one) => [...Map.groupBy(listEntries(one), ({ worst }) => worst.kind).values()]);
   const isAmbiguous = ({ system }: Connection) =>
     connections.filter(({ connection }) => connection.system === system).length > 1;
@@ -129,7 +129,7 @@ function describeKnown(connections: readonly ConnectionOverview[], watchedSince:
   );
   const known = longer.length
     ? ofLag.reduce(joinSentences)
-    : text("Past findings are known {0}, while they were checked.", formatPeriod(watchedSince));
+    : text("Past findings are known {0}.", formatPeriod(watchedSince));
   const reasons = pasts.flatMap(({ name, why }) => (why ? write.say(text("{0} · {1}", name, why)) : []));
   return {
     text: write.say(known),

@@ -9,7 +9,7 @@ import type { Block, Tile, TileFigure } from "../../../../webview/panel/protocol
 import { NONE, type StateWord, type TableWriter } from "../../frame/table-writer";
 import { STATES } from "../health/health-rows";
 import { rate } from "../monitors/lag-figures";
-import { getHealth, isDisconnected } from "./concerns";
+import { getHealth, isDisconnected, isStopped } from "./concerns";
 import { locate, writeLink } from "./links";
 
 /** Points of a card's chart. */
@@ -33,7 +33,10 @@ export function formatMetric({ unit, value, max, isMeasuring }: MetricSeries, is
   }
 }
 
+export const NOT_RUNNING: StateWord = { word: text("Not running"), tone: "muted" };
+
 export function describeState(overview: ConnectionOverview): StateWord {
+  if (isStopped(overview)) return NOT_RUNNING;
   const health = getHealth(overview);
   if (!health) return { word: overview.isOpen ? text("Checking…") : text("Connecting…"), tone: "muted" };
   if (isDisconnected(overview)) return { word: text("Disconnected. “Refresh Now” connects again."), tone: "muted" };

@@ -1,5 +1,6 @@
 import { l10n } from "vscode";
 import { type Address, formatAddress, parseAddress, shownPath } from "../../../../core/address";
+import type { WrittenRecord } from "../../../../core/contract/edit";
 import { Failure } from "../../../../core/failure";
 import { text } from "../../../../core/text";
 import { search as feature } from "../../../../features/features";
@@ -20,6 +21,7 @@ import type { Panels } from "../../frame/panels";
 import { runFindEverywhere } from "./find-everywhere";
 import { jobCommands } from "./job-commands";
 import { createKindFinder } from "./kinds/kinds";
+import { AwaitedRecord } from "./page/awaited-record";
 import { createPageHost } from "./page/page-host";
 import { FIRST_TAB, type PageSnapshot } from "./page/page-search";
 import type { KindHost } from "./page/search-kind";
@@ -35,11 +37,19 @@ export type OpenSearch = (address: Address, wanted?: string) => void;
 export function activateSearch(context: FeatureContext, lag: LagService) {
   const { services } = context;
   const noConnection = text("No profile has a connection that can be searched yet.");
+  const awaited = new AwaitedRecord({
+    show(topic, range) {
+      const { fields, live } = panels.chosenAt(topic)?.search ?? EVERYTHING;
+      show(topic, { ...EVERYTHING, fields, live, ...range });
+    },
+    openRow: (topic, row) => panels.openRow(topic, row),
+  });
   const host: KindHost = {
     ...createPageHost(context, lag, (address, range) => show(address, { ...EVERYTHING, ...range })),
     context,
     formatPath: (address) => shownPath(labelPath(services.observer.connection(address), address.path)),
     notify: (address, failure) => void notify(address, failure).catch(context.report),
+    onDidRead: (address, state) => awaited.update(address, state),
     askScope,
     followHint,
   };
@@ -50,6 +60,7 @@ export function activateSearch(context: FeatureContext, lag: LagService) {
     wanted: initialChoices,
     live: (address) => ({ ...FIRST_TAB, search: { ...keptConditions(address), live: true } }),
   });
+  context.extension.subscriptions.push(context.editor.onDidWrite((records) => panels.showWritten(records)));
   const open: OpenSearch = (address, wanted) => panels.show(address, initialChoices(address, wanted));
 
   function show(address: Address, search: SearchChoices): void {
@@ -117,5 +128,5 @@ export function activateSearch(context: FeatureContext, lag: LagService) {
     show(address, findKind(address).needsRequest ? { ...search, live: false } : search);
   }
 
-  return { open, show, active, restore };
+  return { open, show, active, restore, showRecord: (record: WrittenRecord) => awaited.show(record) };
 }

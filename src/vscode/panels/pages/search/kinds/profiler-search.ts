@@ -49,6 +49,9 @@ export class ProfilerSearch extends ChannelSearch {
     super.more(place);
   }
 
+  /** Only the user starts a profiler. */
+  override recover(): void {}
+
   override dispose(): void {
     super.dispose();
     this.cancelStop?.();

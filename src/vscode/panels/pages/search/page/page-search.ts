@@ -1,7 +1,8 @@
-import type { Address } from "../../../../../core/address";
+import { type Address, containsAddress } from "../../../../../core/address";
 import type { Answers } from "../../../../../core/contract/edit";
+import type { PageSummary } from "../../../../../core/contract/place-page";
 import { systemClock } from "../../../../../core/deadline";
-import type { Failure } from "../../../../../core/failure";
+import { type Failure, hasCode } from "../../../../../core/failure";
 import type { MonitorState } from "../../../../../features/subscription";
 import {
   CONSUMERS_TAB,
@@ -24,6 +25,8 @@ export interface PageHost
   listHidingRules(): readonly string[];
   /** Reports the first new match of a hidden page, or the failure that ended its search. */
   notify?(address: Address, failure?: Failure): void;
+  /** Gets each new state of a page. */
+  onDidRead?(address: Address, state: MonitorState<PageSnapshot>): void;
   saveAllowTrace?(place: Address): void;
   mayPoll(address: Address): boolean;
   runEdit(id: string, target: Address, answers: Answers): Promise<void>;
@@ -66,6 +69,7 @@ export class PageSearch implements PanelSubscription<PageSnapshot> {
   /** False while the facts wait for the first rows. */
   private mayRead = false;
   private cancelDelay: (() => void) | undefined;
+  private lastFacts: PageSummary | undefined;
   private isPublishing = false;
   private isDisposed = false;
 
@@ -129,7 +133,21 @@ export class PageSearch implements PanelSubscription<PageSnapshot> {
     this.reading.refresh();
   }
 
-  /** Reads the facts and the shown tab after an edit. A search of records stays, since an edit does not change them. */
+  recover(): void {
+    this.inner.recover?.();
+    this.reading.recover();
+  }
+
+  startAfresh(place: Address): void {
+    this.inner.startAfresh?.(place);
+    if (containsAddress(place, this.parts.address)) this.reading.startAfresh();
+  }
+
+  showWritten(records: readonly Address[]): void {
+    this.inner.showWritten?.(records);
+  }
+
+  /** Reads the facts and the shown tab after an edit. */
   expire(): void {
     if (this.inner.state.snapshot?.reading?.followsEdits) this.inner.refresh();
     this.reading.refresh();
@@ -158,8 +176,19 @@ export class PageSearch implements PanelSubscription<PageSnapshot> {
     this.isPublishing = true;
     queueMicrotask(() => {
       this.isPublishing = false;
-      if (!this.isDisposed) this.publish();
+      if (this.isDisposed) return;
+      this.retryMissingPlace();
+      this.publish();
     });
+  }
+
+  /** Repeats a search that has found no topic, or no leader, whenever new facts show that the place is there. */
+  private retryMissingPlace(): void {
+    const { snapshot: facts } = this.reading.state.summary;
+    if (!facts || facts === this.lastFacts) return;
+    this.lastFacts = facts;
+    const { failure } = this.inner.state;
+    if (hasCode(failure, "notFound") || hasCode(failure, "unavailable")) this.recover();
   }
 
   private publish(): void {

@@ -64,7 +64,10 @@ export function createSearchPage(findKind: FindKind, host: PageHost): TabbedKind
         resolveTab: (chosen) => findTab(listTabs(address), chosen).id,
         mayPoll: () => host.mayPoll(address),
         createSearch,
-        listener: options.listener,
+        listener(state) {
+          options.listener(state);
+          host.onDidRead?.(address, state);
+        },
         onDispose: host.onDidEdit(address, () => page.expire()),
       });
       return page;

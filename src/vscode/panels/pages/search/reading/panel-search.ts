@@ -1,4 +1,4 @@
-import { type Address, formatAddress } from "../../../../../core/address";
+import { type Address, containsAddress, formatAddress } from "../../../../../core/address";
 import { same } from "../../../../../core/collections/same";
 import type { SearchRequest, SearchStep } from "../../../../../core/contract/search";
 import type { Clock } from "../../../../../core/deadline";
@@ -64,12 +64,7 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
     this.query = query;
     // Restoring a panel must not subscribe or count again after the user has paused it.
     this.paused = this.pausedByUser = isRestored && staysPaused(query) && this.pausedByUser;
-    try {
-      this.begin(query, previous, before);
-    } catch (error) {
-      // The state has no snapshot, since the rows of the previous query would look like the result of this one.
-      this.tell({ status: "failed", failure: asFailure(error) });
-    }
+    this.start(query, previous, before);
   }
 
   more(place: string, isAlways = false): void {
@@ -97,6 +92,29 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
 
   refresh(): void {
     if (this.query) this.search(this.query);
+  }
+
+  /** A live search keeps its rows, and catches up. Any other starts again, since its cursor may not outlast a restart. */
+  recover(): void {
+    if (this.state.status !== "failed") return;
+    if (!this.query?.live) this.restart();
+    else {
+      this.run?.retry();
+      this.changed();
+    }
+  }
+
+  startAfresh(place: Address): void {
+    if (!this.run?.places.some(({ address }) => containsAddress(place, address))) return;
+    this.restart();
+    this.changed();
+  }
+
+  /** A live search finds new records by itself. A count, or a search of a whole server, may have taken minutes. */
+  showWritten(records: readonly Address[]): void {
+    const { query, address } = this;
+    if (query?.live || query?.count || this.pausedByUser || !this.ownSearch || address.path.length === 0) return;
+    if (records.some((record) => containsAddress(address, record))) this.restart();
   }
 
   dispose(): void {
@@ -137,6 +155,15 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
     this.publish();
   }
 
+  private start(query: Query, previous: Query | undefined, before: QueryRun | undefined): void {
+    try {
+      this.begin(query, previous, before);
+    } catch (error) {
+      // The state has no snapshot, since the rows of the previous query would look like the result of this one.
+      this.tell({ status: "failed", failure: asFailure(error) });
+    }
+  }
+
   private begin(query: Query, previous: Query | undefined, before: QueryRun | undefined): void {
     checkQuery(query);
     const reading = isOnlyPlace(this.address, query) ? this.chooseReading(query, !previous) : {};
@@ -166,6 +193,14 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
     const readsOthers = previous && !togglesLive && !(keepsRange && same(query.places, previous.places));
     // Until the first step has ended, rows must not stand in for groups, or for the rows of another range or place.
     if (this.paused || query.count || previous?.count || whileLoading === "none" || readsOthers) this.changed();
+  }
+
+  /** Runs the query again. Unlike `refresh`, it leaves a hidden or paused search waiting. */
+  private restart(): void {
+    const { query, run } = this;
+    if (!query || !run) return;
+    this.stop(false);
+    this.start(query, query, run);
   }
 
   private stop(keepsCount: boolean): void {

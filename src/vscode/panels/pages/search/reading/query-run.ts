@@ -118,6 +118,10 @@ export class QueryRun {
     } else found?.more();
   }
 
+  retry(): void {
+    for (const { search } of this.searches) search.retry();
+  }
+
   pause(paused: boolean): void {
     for (const { search } of this.searches) search.pause(paused);
   }

@@ -1,0 +1,47 @@
+import { BoundedMap } from "../core/collections/bounded-map";
+import type { ServerIds } from "../core/contract/server-ids";
+import { type Clock, systemClock } from "../core/deadline";
+
+const MAX_PLACES = 50_000;
+/** The time for which a replaced ID is taken for the response of a node that has not heard of the new one. */
+const STALE_RESPONSE_MS = 60_000;
+
+/** The IDs that one connection's servers have reported. It outlasts sessions, and so tells a wipe from a restart. */
+export class KnownIds {
+  private readonly cluster = new Map<string, string>();
+  private readonly places = new BoundedMap<string, string>(MAX_PLACES);
+  private readonly replacedAt = new BoundedMap<string, number>(MAX_PLACES);
+
+  constructor(private readonly clock: Pick<Clock, "now"> = systemClock) {}
+
+  /** Remembers the IDs, and returns the paths of the places that had another one. That of the cluster is empty. */
+  update({ cluster, places }: ServerIds): readonly (readonly string[])[] {
+    const ofCluster = Object.entries(cluster);
+    if (ofCluster.some(([, id]) => id && this.isStale(id))) return [];
+    const changed = ofCluster.filter(([name, id]) => this.replace(this.cluster, name, id));
+    if (changed.length > 0) {
+      this.places.clear();
+      for (const name of this.cluster.keys()) if (cluster[name] === undefined) this.cluster.delete(name);
+    }
+    const paths: (readonly string[])[] = [];
+    for (const { name, id } of places?.items ?? [])
+      if (places && this.replace(this.places, name, id)) paths.push([...places.parent, name]);
+    return changed.length > 0 ? [[]] : paths;
+  }
+
+  /** Stores an ID, and returns whether it takes the place of another. */
+  private replace(ids: Map<string, string>, name: string, id: string | null | undefined): boolean {
+    const before = ids.get(name);
+    if (id === undefined || id === before || (id !== null && this.isStale(id))) return false;
+    if (id === null) ids.delete(name);
+    else ids.set(name, id);
+    if (before === undefined) return false;
+    this.replacedAt.set(before, this.clock.now());
+    return true;
+  }
+
+  private isStale(id: string): boolean {
+    const at = this.replacedAt.get(id);
+    return at !== undefined && this.clock.now() - at < STALE_RESPONSE_MS;
+  }
+}

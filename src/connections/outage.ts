@@ -1,0 +1,58 @@
+// Decides what it means that a server is away.
+import type { Connection, System } from "../core/contract/system";
+import type { Failure } from "../core/failure";
+import { mayEndByItself } from "../core/polling";
+import { plural, type Text } from "../core/text";
+import { isLoopback } from "../systems/kit/fields";
+import { pickRouteFields } from "./secret-keys";
+
+/** A failure of a whole connection that may end by itself. One failed request does not prove one. */
+export type Outage =
+  /** Nothing listens at a port of this machine, which is normal for a developer's own server. */
+  | { readonly kind: "notRunning"; readonly composeFile?: string }
+  /** A server on this machine accepts connections but does not serve, as a container does while it starts. */
+  | { readonly kind: "notReady" }
+  | { readonly kind: "remote" };
+
+/** What the pool's surroundings know of a connection's server. */
+export interface OutageHost {
+  isProduction?(connection: Connection): boolean;
+  /** Returns the Compose file that defines the server, as a path to show. */
+  findComposeFile?(connection: Connection): string | undefined;
+}
+
+/** Whether another attempt can succeed without the user. A wrong address of an announced node needs a map. */
+export const isWorthRetrying = (failure: Failure): boolean => mayEndByItself(failure) && !failure.mapping;
+
+/** Classifies the failure to open or to check a connection. */
+export function findOutage(
+  failure: Failure,
+  connection: Connection,
+  system: System,
+  host: OutageHost,
+): Outage | undefined {
+  if (!isWorthRetrying(failure)) return undefined;
+  // A production server at a local port is behind a port forward, and may well be running.
+  if (!isOnThisMachine(connection, system) || host.isProduction?.(connection)) return { kind: "remote" };
+  if (failure.code !== "refused") return { kind: "notReady" };
+  return { kind: "notRunning", composeFile: host.findComposeFile?.(connection) };
+}
+
+function isOnThisMachine({ values }: Connection, system: System): boolean {
+  const servers = system.servers?.(values) ?? [];
+  if (servers.length === 0 || pickRouteFields(values)) return false;
+  return servers.every(({ host, socket }) => socket !== undefined || host === "0.0.0.0" || isLoopback(host));
+}
+
+/** One calm sentence for servers that are not running. We start nothing, so it says where they are defined. */
+export function describeNotRunning(names: readonly string[], composeFile: string | undefined): Text {
+  const list = names.join(", ");
+  if (composeFile === undefined) return plural(names.length, "{1} is not running.", "{1} are not running.", list);
+  return plural(
+    names.length,
+    "{1} is not running. It is defined in {2}.",
+    "{1} are not running. They are defined in {2}.",
+    list,
+    composeFile,
+  );
+}

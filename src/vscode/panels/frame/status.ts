@@ -1,0 +1,28 @@
+import { mayEndByItself } from "../../../core/polling";
+import { type LocaleContext, render, type Text, text } from "../../../core/text";
+import type { MonitorState } from "../../../features/subscription";
+import type { Status } from "../../../webview/panel/protocol/messages";
+import { writeFailureLink, writeMappingLink } from "./failure-link";
+
+export const CONTINUES_BY_ITSELF = text("This page reconnects by itself.");
+
+/** @param notRunning Replaces the failure of a server that is not running, which is no error. */
+export function toStatus<S>(
+  { status, nextAt, failure }: MonitorState<S>,
+  reader: LocaleContext,
+  notRunning?: Text,
+): Status {
+  if (notRunning && status === "failed" && mayEndByItself(failure))
+    return {
+      state: "notRunning",
+      problem: { what: render(notRunning, reader), fix: render(CONTINUES_BY_ITSELF, reader) },
+    };
+  const problem = failure && {
+    what: render(failure.what, reader),
+    ...(failure.why ? { why: render(failure.why, reader) } : {}),
+    ...(failure.fix ? { fix: render(failure.fix, reader) } : {}),
+    ...writeFailureLink(failure.link, (title) => render(title, reader)),
+    ...writeMappingLink(failure.what, (title) => render(title, reader)),
+  };
+  return { state: status, ...(nextAt === undefined ? {} : { nextAt }), ...(problem ? { problem } : {}) };
+}
