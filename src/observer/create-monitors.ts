@@ -3,6 +3,7 @@ import { type Address, connectionAddress } from "../core/address";
 import { getOrCreate } from "../core/collections/group-by";
 import { OwnActionMarker } from "../features/lag/own-actions";
 import { attachFindings } from "../features/locks/attach-findings";
+import { attachWaiters } from "../features/locks/recorded-waiters";
 import { applyToHealth, applyToHolds, applyToLag, applyToLocks } from "../features/rules/apply-policy";
 import { FindingPolicy } from "../features/rules/policy";
 import type { ActionLog } from "./action-log";
@@ -58,11 +59,11 @@ export function createMonitors({ host, pool, profiles, consent, actions, report 
     if (key) getOrCreate(markers, key, () => new OwnActionMarker()).mark(snapshot, actions.list(connection));
     return applyToLag(snapshot, readPolicy());
   };
-  services.locks.adjust = (snapshot, connection) =>
-    attachFindings(
-      applyToLocks(snapshot, readPolicy()),
-      services.locks.recordings.current(connection)?.recording.findings,
-    );
+  services.locks.adjust = (snapshot, connection) => {
+    const recorded = services.locks.recordings.current(connection);
+    if (recorded?.isRunning) attachWaiters(snapshot, recorded.recording);
+    return attachFindings(applyToLocks(snapshot, readPolicy()), recorded?.recording.findings);
+  };
   services.locks.recordings.adjust = (findings) => applyToHolds(findings, readPolicy());
   const lockEvents = new LockEvents(services.locks, report);
   const trouble = new TroubleBoard({ ...services, pool, allowsTrace: (connection) => consent.allowsTrace(connection) });

@@ -159,6 +159,8 @@ export interface LockStatus extends Leveled {
   /** The quorum of a lock that spans several masters, or several entries of one server. */
   readonly quorum?: Quorum;
   readonly waiters: Waiters;
+  /** The number of waiters that a running recording sees. Only pages use it, so programs get the same without one. */
+  recordedWaiters?: number;
   /** The lock's state on each of its masters, in the order of the snapshot's masters. */
   readonly masters: readonly LockAtMaster[];
   /** The lock's latest events, oldest first. */

@@ -1,5 +1,6 @@
 import { HoldFigures } from "./hold-figures";
 import { isEstablished } from "./holds/hold";
+import { isWaiting } from "./holds/waits";
 import { type LockGroup, listByUse } from "./lock-table";
 import { identifyRow, type RecordedLock } from "./recorded-lock";
 import type { RecordedRow } from "./snapshot";
@@ -36,11 +37,26 @@ export function buildRows(groups: Iterable<LockGroup>, now: number): readonly Re
 
 function toLockRow(lock: RecordedLock, now: number): RecordedRow {
   const open = lock.holds.findLast((hold) => !hold.end && isEstablished(hold));
+  const waiting = countWaiting(lock, now);
   return {
     ...identifyRow(lock),
     ...lock.addFiguresTo(new HoldFigures(), now).summarize(),
+    ...(waiting > 0 && { waiting }),
     ...(open?.token?.isUnique && { openHold: { since: open.from, token: open.token.digest } }),
   };
+}
+
+/** A worker has a wait on each master of a RedLock, so only the master with the most counts. */
+function countWaiting({ waits, holds }: RecordedLock, now: number): number {
+  // A worker that takes a new token for each attempt is known only by its connection.
+  const streaks = holds.flatMap(({ refusals }) => {
+    const streak = refusals?.last.client.streak;
+    return streak && streak.last === refusals?.last ? streak : [];
+  });
+  const open = [...waits, ...streaks].filter((wait) => !wait.hasWon && !wait.last?.wait.hasWon && isWaiting(wait, now));
+  const byMaster = [...Map.groupBy(open, ({ key }) => key).values()];
+  // The waits of a token and of its connection end with the same attempt.
+  return Math.max(0, ...byMaster.map((own) => new Set(own.map(({ last }) => last?.wait)).size));
 }
 
 /** @param share the part of the usual number of locks that is listed */

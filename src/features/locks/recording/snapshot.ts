@@ -39,6 +39,8 @@ export interface RecordedRow extends LockName {
   readonly ttlMs?: number | null;
   /** The length of the longest wait. It is absent if no wait was seen. */
   readonly longestWaitMs?: number;
+  /** The number of workers that are seen waiting at the end of the recording. It is absent if there are none. */
+  readonly waiting?: number;
   /** The current hold, if its start was seen and its token is unique. The token is a digest. */
   readonly openHold?: { readonly since: number; readonly token: number };
 }

@@ -4,7 +4,7 @@ import { shownToken } from "../../convention";
 import { DEADLOCK_MS } from "../../cycles";
 import type { Hold, Wait } from "../holds/hold";
 import { findParts } from "../holds/quorum-holds";
-import { MAX_MISSED_ATTEMPTS, MAX_PAUSE_MS, measureInterval } from "../holds/waits";
+import { isWaiting, MAX_PAUSE_MS } from "../holds/waits";
 import type { LockTable } from "../lock-table";
 import { identifyRow } from "../recorded-lock";
 import { type Described, type Findings, listEvidence, MAX_FINDINGS, nameWorker } from "./findings";
@@ -148,9 +148,6 @@ const lacksHolder = ({ hold }: Edge): boolean => !hold.hasStart && !hold.client;
 const listLocks = (cycle: Cycle) => [...new Set(cycle.map(({ lock }) => lock))].map(identifyRow);
 
 const listParts = ({ hold, lock }: Edge): readonly Hold[] => findParts(hold, lock.holds);
-
-const isWaiting = (wait: Wait, at: number): boolean =>
-  wait.blockedUntil >= at || (wait.attempts > 1 && at - wait.until <= MAX_MISSED_ATTEMPTS * measureInterval(wait));
 
 function describeCycle(cycle: Cycle, hasExpired: boolean): Described {
   const doubt = findDoubt(cycle);

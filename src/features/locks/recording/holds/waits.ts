@@ -23,6 +23,10 @@ export const isInsistent = ({ token, wait }: Attempt): boolean => token.isUnique
 /** The mean time between the attempts of a wait that has several. */
 export const measureInterval = ({ from, until, attempts }: Wait): number => (until - from) / (attempts - 1);
 
+/** Whether a worker still waits: it sleeps until a signal, or has not missed its usual attempts. */
+export const isWaiting = (wait: Wait, at: number): boolean =>
+  wait.blockedUntil >= at || (wait.attempts > 1 && at - wait.until <= MAX_MISSED_ATTEMPTS * measureInterval(wait));
+
 export class Waits {
   /** Kept apart, so that single attempts and throttles do not push out the workers that wait for a lock. */
   private readonly single = new BoundedMap<string, Wait>(MAX_WAITS);

@@ -2,6 +2,7 @@ import type { ActionResult } from "../../../../core/contract/lock-actions";
 import { count, duration, type LocaleContext, type Text, text, time, verbatim } from "../../../../core/text";
 import { listHolders, lockName, shortLockName } from "../../../../features/locks/labels";
 import { explainResult } from "../../../../features/locks/plan-steps";
+import { getKnownWaiters } from "../../../../features/locks/recorded-waiters";
 import type { HoldTimeline, LockFinding } from "../../../../features/locks/recording/snapshot";
 import {
   clockDifference,
@@ -84,7 +85,8 @@ function listFacts(
   lock: LockStatus,
   snapshot: LockSnapshot,
 ): readonly (readonly [label: Text, value: Text | undefined])[] {
-  const { quorum, acquiredCount, fencing, heldForMs = 0, waiters, holders } = lock;
+  const { quorum, acquiredCount, fencing, heldForMs = 0, holders } = lock;
+  const waiters = getKnownWaiters(lock);
   const isInVerdict = lock.warning !== undefined || lock.state === "stuck";
   const isCounted =
     acquiredCount !== undefined && acquiredCount > 1 && holders.every((holder) => holder.count === undefined);
@@ -97,7 +99,10 @@ function listFacts(
     [text("Quorum"), quorum && count(quorum.need)],
     [text("Valid for"), quorum?.validityMs === undefined ? undefined : duration(quorum.validityMs)],
     [text("Clock difference"), describeClockDifference(lock, snapshot)],
-    [text("Waiters"), waiters === "unknown" || waiters.order?.length === waiters.count ? undefined : waitersText(lock)],
+    [
+      text("Waiters"),
+      waiters === "unknown" || waiters.order?.length === waiters.count ? undefined : waitersText({ waiters }),
+    ],
   ];
 }
 

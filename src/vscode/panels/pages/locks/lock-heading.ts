@@ -2,6 +2,7 @@ import type { Connection } from "../../../../core/contract/system";
 import { clockTime, duration, plural, text } from "../../../../core/text";
 import { inSense } from "../../../../core/wording/in-sense";
 import { locks as feature } from "../../../../features/features";
+import { getKnownWaiters } from "../../../../features/locks/recorded-waiters";
 import type { LockFinding } from "../../../../features/locks/recording/snapshot";
 import type { LockSnapshot } from "../../../../features/locks/snapshot";
 import { countIgnored } from "../../../../features/rules/level";
@@ -83,7 +84,9 @@ function listFacts(snapshot: LockSnapshot, bugs: readonly LockFinding[], write: 
   const locks = snapshot.locks.filter(({ state }) => state !== "plain");
   const held = locks.filter(({ holders }) => holders.length > 0);
   const isExact = !isPartial && locks.every(({ state }) => state !== "unknown");
-  const waiting = held.reduce((sum, { waiters }) => sum + (waiters === "unknown" ? 0 : waiters.count), 0);
+  const waiting = held
+    .map(getKnownWaiters)
+    .reduce((sum, waiters) => sum + (waiters === "unknown" ? 0 : waiters.count), 0);
   const areWaitersKnown = isExact && held.every(({ waiters }) => waiters !== "unknown" && waiters.exact);
   const others = [
     ...(held.length < locks.length ? [text("{0} held", formatLowerBound(held.length, isExact))] : []),

@@ -1,6 +1,7 @@
 import { count, duration, type LocaleContext, plural, type Text, text, verbatim } from "../../../../core/text";
 import { casLock } from "../../../../features/locks/conventions/plain-lock";
 import { holderText, listHolders, shortLockName } from "../../../../features/locks/labels";
+import { getKnownWaiters } from "../../../../features/locks/recorded-waiters";
 import type { LockFinding } from "../../../../features/locks/recording/snapshot";
 import {
   LOCK_STATES,
@@ -119,7 +120,8 @@ export function lockRow(
   closely?: { readonly actions: readonly string[] },
 ): Row {
   const write = new TableWriter(reader);
-  const { state, fencing, waiters } = lock;
+  const { state, fencing } = lock;
+  const waiters = getKnownWaiters(lock);
   const { bug, ...word } = rowWord(lock, snapshot.findings ?? []);
   const database = databaseName(lock, snapshot);
   return {
@@ -136,7 +138,7 @@ export function lockRow(
         title: closely && lock.recognised,
       }),
       masters: mastersCell(lock, write),
-      waiters: write.figure(waitersText(lock), waiters === "unknown" ? undefined : waiters.count),
+      waiters: write.figure(waitersText({ waiters }), waiters === "unknown" ? undefined : waiters.count),
       fencing: fencing === undefined ? write.muted() : { text: fencing, sort: fencing },
     },
     search: listHolders(lock)
