@@ -14,6 +14,7 @@ import { systems } from "../src/systems/index";
 import { SEARCH_JOB_IDS, SEARCH_JOBS } from "../src/vscode/command-kit/search-jobs";
 import { CONSOLE_LANGUAGE, OPEN_CONSOLE, RUN_LINES } from "../src/vscode/console/console-ids";
 import { OWN_LANGUAGES, SAVE_SETTINGS } from "../src/vscode/documents/save-settings";
+import { PROFILE_YELLOW } from "../src/vscode/theme-color";
 import { TRANSFERS } from "../src/vscode/transfer/transfer-rows";
 import { withAliases } from "./manifest/aliases";
 import { withAllowed } from "./manifest/allowed-table";
@@ -507,6 +508,13 @@ export function contributes(): Entry {
     keybindings: keybindings(),
     configuration: configuration(),
     customEditors: customEditors(),
+    colors: [
+      {
+        id: PROFILE_YELLOW,
+        description: "%color.profileYellow%",
+        defaults: { light: "#B88A00", highContrastLight: "#B88A00", dark: "#E5C100", highContrast: "#E5C100" },
+      },
+    ],
     mcpServerDefinitionProviders: [{ id: `${ID}.mcp`, label: CATEGORY }],
     yamlValidation: [{ fileMatch: [...BASELINE_FILES], url: `./${BASELINE_SCHEMA}` }],
     ...ownLanguages(),

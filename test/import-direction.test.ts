@@ -49,6 +49,7 @@ const ORDERS: Record<string, FolderOrder> = {
       [
         "count",
         "escape-markup.ts",
+        "theme-color.ts",
         "file-locations.ts",
         "keep-order.ts",
         "localize.ts",
@@ -92,6 +93,7 @@ const ORDERS: Record<string, FolderOrder> = {
         "panel-controller.ts",
         "place-prompt.ts",
         "starts-work.ts",
+        "status.ts",
       ],
       ["context.ts", "item-host.ts", "panel-tab.ts", "panels.ts", "preview.ts"],
       ["feature-overlay.ts", "feature.ts", "watches.ts"],

@@ -5,6 +5,7 @@ import { escapeMarkup } from "../escape-markup";
 import { buildChip } from "../profiles/profile-chip";
 import { SECTION } from "../settings";
 import { StatusItem } from "../status-item";
+import { toThemeColorId } from "../theme-color";
 import { sourceUri } from "../uris";
 
 /** Names the active document's profile in the status bar, as the chip of a page does. */
@@ -38,7 +39,7 @@ export class ProfileStatus implements Disposable {
     this.mark.show({
       ...shared,
       text: isProduction ? "$(lock)" : "$(circle-filled)",
-      color: color && `charts.${color}`,
+      color: color && toThemeColorId(color),
     });
     this.name.show({ ...shared, text: escapeMarkup(isExplained ? name : `${name} · ${access}`) });
   }

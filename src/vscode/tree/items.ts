@@ -10,6 +10,7 @@ import { type Failure, type FailureCode, formatReason, isFailure } from "../../c
 import { count, duration, text } from "../../core/text";
 import type { Sessions } from "../../observer/sessions";
 import { localize, localizeAll } from "../localize";
+import { toThemeColorId } from "../theme-color";
 import { supportsChildIds } from "./child-ids";
 import { buildClick } from "./clicks";
 import { buildContextValue } from "./context-value";
@@ -117,7 +118,7 @@ export function connectionVerdict(
 export function connectionIcon({ state, color, production }: Omit<ConnectionLook, "label" | "endpoint">): ThemeIcon {
   if (isNotRunning(state)) return new ThemeIcon("debug-disconnect", new ThemeColor(TONES.muted));
   if (state.state === "failed") return new ThemeIcon("warning", new ThemeColor("list.errorForeground"));
-  return new ThemeIcon(production ? "lock" : "server", color && new ThemeColor(`charts.${color}`));
+  return new ThemeIcon(production ? "lock" : "server", color && new ThemeColor(toThemeColorId(color)));
 }
 
 function nodeItem(node: Node, connection: Connection, extra: Extra = {}): TreeItem {
@@ -168,7 +169,7 @@ function outageLook(note: Note, { state }: ConnectionLook): NoteLook | undefined
   const outage = getOutage(state);
   if (note.kind !== "failure" || outage?.kind !== "notRunning") return undefined;
   const { composeFile } = outage;
-  const label = composeFile ? l10n.t("Start it with {0}", composeFile) : l10n.t("Waiting for it to start");
+  const label = composeFile ? l10n.t("Defined in {0}", composeFile) : l10n.t("Waiting for it to start");
   return { ...noteLook(note), label, icon: "watch", color: TONES.muted };
 }
 

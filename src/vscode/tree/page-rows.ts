@@ -7,6 +7,7 @@ import { text } from "../../core/text";
 import { overview } from "../../features/features";
 import type { TroubleSummary } from "../../features/trouble/summary";
 import { findSystem, offering } from "../../systems/index";
+import { toThemeColorId } from "../theme-color";
 import type { ClusterView } from "./cluster-view";
 import { formatAge } from "./items";
 import { buildOverviewCommand } from "./overview-row";
@@ -95,7 +96,7 @@ export class PageRows {
     const item = new TreeItem(l10n.t("Overview"));
     item.description = [...ages, ...(own ? [profile.name, own.description] : [])].join(" · ");
     item.tooltip = [item.label, item.description].filter(Boolean).join(" · ");
-    item.iconPath = new ThemeIcon(overview.icon, own && profile.color && new ThemeColor(`charts.${profile.color}`));
+    item.iconPath = new ThemeIcon(overview.icon, own && profile.color && new ThemeColor(toThemeColorId(profile.color)));
     item.contextValue = own?.contextValue ?? "overview";
     item.command = buildOverviewCommand(profile);
     item.accessibilityInformation = { label: item.tooltip };

@@ -19,6 +19,7 @@ import { duration } from "../../core/text";
 import { connectionLabel, findSystem } from "../../systems/index";
 import { localize } from "../localize";
 import { SECTION } from "../settings";
+import { toThemeColorId } from "../theme-color";
 import { PRESERVE_FOCUS, SHOW_SERVER } from "../uris";
 import type { ClusterView } from "./cluster-view";
 import { checkConnectionsIn } from "./connection-checks";
@@ -174,7 +175,7 @@ export function profileItem(profile: Profile): TreeItem {
   item.command = buildOverviewCommand(profile);
   item.iconPath = new ThemeIcon(
     profile.production ? "lock" : "circle-filled",
-    profile.color && new ThemeColor(`charts.${profile.color}`),
+    profile.color && new ThemeColor(toThemeColorId(profile.color)),
   );
   item.description = [
     profile.access === "edit" ? l10n.t("editable") : l10n.t("read-only"),
