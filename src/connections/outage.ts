@@ -2,7 +2,7 @@
 import type { Connection, System } from "../core/contract/system";
 import type { Failure } from "../core/failure";
 import { mayEndByItself } from "../core/polling";
-import { plural, type Text } from "../core/text";
+import { plural, type Text, text } from "../core/text";
 import { isLoopback } from "../systems/kit/fields";
 import { pickRouteFields } from "./secret-keys";
 
@@ -46,7 +46,8 @@ function isOnThisMachine({ values }: Connection, system: System): boolean {
 
 /** One calm sentence for servers that are not running. We start nothing, so it says where they are defined. */
 export function describeNotRunning(names: readonly string[], composeFile: string | undefined): Text {
-  const list = names.join(", ");
+  const last = names.at(-1) ?? "";
+  const list = names.length > 1 ? text("{0} and {1}", names.slice(0, -1).join(", "), last) : last;
   if (composeFile === undefined) return plural(names.length, "{1} is not running.", "{1} are not running.", list);
   return plural(
     names.length,

@@ -132,7 +132,7 @@ describe("SessionPool", () => {
       (error) => error === refused,
     );
     assert.equal(await pool.run(at("a"), nothing, async () => 1), 1);
-    assert.deepEqual(states, ["connecting", "failed", "connecting", "connected"]);
+    assert.deepEqual(states, ["connecting", "failed", "connected"]);
     await pool.dispose();
   });
 

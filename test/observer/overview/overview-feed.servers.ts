@@ -40,6 +40,11 @@ describe("the Overview of a real Redis", () => {
     page = await openOverview([{ system: "redis", url: server.url, ...values }], options);
   }
   const says = (pattern: RegExp) => eventually(async () => assert.match(page.listCards(), pattern));
+  const saysNotRunning = () =>
+    eventually(async () => {
+      const remarks = page.getBlock("attention")?.remarks?.map(({ text }) => text);
+      assert.deepEqual([page.listCards(), remarks], ["", ["Redis is not running. This page reconnects by itself."]]);
+    });
   const waitForRate = () => eventually(async () => assert.equal(typeof page.getMetric("commands")?.value, "number"));
   /** A monitor has a current snapshot only while somebody polls it. */
   const countPolled = () =>
@@ -77,7 +82,7 @@ describe("the Overview of a real Redis", () => {
     await says(/lock:payout/);
     redis.disconnect();
     await server.stop();
-    await says(/seems to have stopped/);
+    await saysNotRunning();
     assert.doesNotMatch(JSON.stringify(page.getBlock("attention")), /correct the port|ECONNREFUSED/);
   });
 
@@ -143,7 +148,7 @@ describe("the Overview of a real Redis", () => {
     await open({ allowTrace: true });
     await waitForRate();
     await server.end();
-    await says(/^Redis .*refused.*$/);
+    await saysNotRunning();
     assert.deepEqual(page.getBlock("servers")?.tiles?.[0]?.figures, []);
     await server.start();
     await eventually(async () => {
@@ -152,6 +157,15 @@ describe("the Overview of a real Redis", () => {
       assert.match(page.listCards("recent"), /Redis A server was started or restarted/);
       assert.match(page.listCards("recent"), /Redis No longer reported: /);
     });
+  });
+
+  it("lists no past outage of a server that had not started yet", async () => {
+    await server.end();
+    await open({ allowTrace: true });
+    await saysNotRunning();
+    await server.start();
+    await waitForRate();
+    assert.doesNotMatch(page.listCards("recent"), /No longer reported/);
   });
 
   it("does not wait for a frozen server", async () => {

@@ -13,7 +13,7 @@ import { buildAttention } from "./attention";
 import { getHealth, isDisconnected, isStopped } from "./concerns";
 import { buildFlows } from "./flow";
 import { buildRecent } from "./recent";
-import { buildServers, NOT_RUNNING } from "./servers";
+import { buildServers } from "./servers";
 
 /** The commands of a profile that its page offers. The first is a button. */
 export const PROFILE_COMMANDS = [
@@ -55,12 +55,13 @@ const DISCONNECTED: StateWord = { word: text("Disconnected"), tone: "muted" };
 
 /** "Degraded: Kafka", "Available: Redis, HDFS", the worst first. */
 function listStates(connections: readonly ConnectionOverview[], write: TableWriter): Fact[] {
-  const byState = Map.groupBy(connections, (one) => {
-    if (isStopped(one)) return NOT_RUNNING;
+  // A server that is not running has a line of its own below.
+  const running = connections.filter((one) => !isStopped(one));
+  const byState = Map.groupBy(running, (one) => {
     const health = getHealth(one);
     return isDisconnected(one) ? DISCONNECTED : health?.isUnread ? UNREAD : health && STATES[health.level];
   });
-  return [UNREAD, ...HEALTH_STATES.map((level) => STATES[level]), NOT_RUNNING, DISCONNECTED].flatMap((state) => {
+  return [UNREAD, ...HEALTH_STATES.map((level) => STATES[level]), DISCONNECTED].flatMap((state) => {
     const names = byState.get(state)?.map(({ connection }) => connectionLabel(connection));
     const tone = state.tone === "ok" ? undefined : state.tone;
     return names ? { text: write.say(text("{0}: {1}", state.word, "{0}")), value: abbreviateNames(names), tone } : [];

@@ -33,10 +33,8 @@ export function formatMetric({ unit, value, max, isMeasuring }: MetricSeries, is
   }
 }
 
-export const NOT_RUNNING: StateWord = { word: text("Not running"), tone: "muted" };
-
 export function describeState(overview: ConnectionOverview): StateWord {
-  if (isStopped(overview)) return NOT_RUNNING;
+  if (isStopped(overview)) return { word: text("Not running"), tone: "muted" };
   const health = getHealth(overview);
   if (!health) return { word: overview.isOpen ? text("Checking…") : text("Connecting…"), tone: "muted" };
   if (isDisconnected(overview)) return { word: text("Disconnected. “Refresh Now” connects again."), tone: "muted" };

@@ -9,7 +9,8 @@ import { createPlainObserver } from "../../../../../src/observer/plain-host";
 import { TableWriter } from "../../../../../src/vscode/panels/frame/table-writer";
 import { selectTab } from "../../../../../src/vscode/panels/frame/tabs/select-tab";
 import { listTopicFacts } from "../../../../../src/vscode/panels/pages/search/kinds/topic-facts";
-import { FACTS_DELAY_MS } from "../../../../../src/vscode/panels/pages/search/page/page-search";
+import { AwaitedRecord } from "../../../../../src/vscode/panels/pages/search/page/awaited-record";
+import { FACTS_DELAY_MS, type PageHost } from "../../../../../src/vscode/panels/pages/search/page/page-search";
 import type { SearchKind } from "../../../../../src/vscode/panels/pages/search/page/search-kind";
 import { createSearchPage } from "../../../../../src/vscode/panels/pages/search/page/search-page";
 import { PanelSearch } from "../../../../../src/vscode/panels/pages/search/reading/panel-search";
@@ -74,7 +75,7 @@ describe("the page of a topic", () => {
   };
 
   /** Opens the page as its controller does. With a tab, it is restored on that tab, and has no search. */
-  async function open(topic: string, tab?: string, mayPoll = true) {
+  async function open(topic: string, tab?: string, mayPoll = true, onDidRead?: PageHost["onDidRead"]) {
     const address = at("topics", topic);
     const edits: unknown[] = [];
     const kind = createSearchPage(() => search, {
@@ -88,6 +89,7 @@ describe("the page of a topic", () => {
       runEdit: async (id, { path }, answers) => void edits.push([id, path.join("/"), answers]),
       showLag: () => assert.fail(),
       showRange: () => assert.fail(),
+      onDidRead,
       onDidEdit: () => () => {},
     });
     const view = { reader: english(), connection: address, choices: { ...choices, tab } };
@@ -231,6 +233,59 @@ describe("the page of a topic", () => {
     assert.equal(frame().tabs?.all[1]?.count, "1");
     await act("resetOffsets", "page-both");
     assert.deepEqual(edits, [["resetOffsets", "groups/page-both", { topic }]]);
+  });
+
+  it("lists a group that is assigned to the topic, but has commits only in another", async () => {
+    const [topic, other] = [await createTopic("assigned"), await createTopic("committed")];
+    await write(topic, 9);
+    await tools.commit("page-new", other, [0]);
+    const consumer = tools.client.consumer({ groupId: "page-new", maxWaitTimeInMs: 100 });
+    try {
+      await consumer.subscribe({ topics: [topic, other] });
+      await consumer.run({ eachMessage: async () => {} });
+      assert.deepEqual(await (await open(topic, "consumers")).rows("group", "members"), [["page-new", "1"]]);
+    } finally {
+      await consumer.disconnect();
+    }
+  });
+
+  it("shows a sent record when it is visible again, and reads nothing before", async () => {
+    const topic = await createTopic("sent");
+    await write(topic, 9);
+    const { page, rows } = await open(topic);
+    await eventually(async () => assert.equal(page.state.status, "done"));
+    page.set({ paused: true, isHidden: true });
+    await write(topic, 1);
+    const sent = listSent();
+    page.showWritten?.([at("topics", topic, "0", "9")]);
+    await clock.pass(POLL_MS);
+    assert.equal(listSent(), sent);
+    page.set({ paused: false });
+    await eventually(async () => assert.equal((await rows())?.length, 10));
+  });
+
+  it("shows the records of a topic that is created after its page was opened", async () => {
+    const { page } = await open("page-late");
+    await eventually(async () => assert.equal(page.state.failure?.code, "notFound"));
+    await write(await createTopic("late"), 3);
+    await eventually(async () => {
+      await clock.pass(POLL_MS);
+      assert.equal(page.state.snapshot?.hits.length, 3);
+    });
+  });
+
+  it("opens a sent record that newer ones have pushed off the first page", async () => {
+    const topic = await createTopic("busy");
+    await write(topic, 900);
+    const opened: string[] = [];
+    const awaited = new AwaitedRecord({
+      show: (_topic, range) => find(range),
+      openRow: (_topic, row) => opened.push(row),
+    });
+    const { find, rows } = await open(topic, undefined, true, (...read) => awaited.update(...read));
+    await rows();
+    awaited.show({ address: at("topics", topic, "0", "5"), topic: at("topics", topic), partition: 0, offset: 5n });
+    await eventually(async () => assert.deepEqual(opened, [`cluster://p/kafka/topics/${topic}/0/5`]));
   });
 
   it("lists the partitions, and aims each edit at its row or at the topic", async () => {
