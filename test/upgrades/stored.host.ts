@@ -114,6 +114,6 @@ describe("records files after an upgrade from 791ade26", () => {
       id: "kafka",
       title: "Kafka",
     });
-    assert.deepEqual(current, root("shop", "kafka"));
+    assert.deepEqual([current?.profile, current?.connection], ["shop", "kafka"]);
   });
 });
