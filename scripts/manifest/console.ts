@@ -35,8 +35,12 @@ export const CONSOLE_CONDITIONS: Readonly<Record<string, string>> = {
   [REPEAT_LUA_FILE]: FOR_LUA_FILE,
 };
 
-/** For the title bar and the context menu of an editor. */
-export const LUA_FILE_ITEM = item(RUN_LUA_FILE, FOR_LUA_FILE, "navigation@1");
+/** For the title bar and the context menu of an editor. A project that has never connected gets it only for Redis scripts. */
+export const LUA_FILE_ITEM = item(
+  RUN_LUA_FILE,
+  `${FOR_LUA_FILE} && (${ID}.hasConnected || ${ID}.${IN_REDIS_SCRIPT})`,
+  "navigation@1",
+);
 
 export const CONSOLE_KEYS: Entry[] = [
   bindSendKey(RUN_LINES, IN_CONSOLE),

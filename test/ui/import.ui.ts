@@ -283,4 +283,12 @@ describe("a project with files for staging and production", () => {
     await workbench.quickInput.pick("New profile “production”");
     await workbench.notification("Imported into the profile “production”: redis.");
   });
+
+  it("keeps both in the project, with passwords of their own", async () => {
+    await workbench.restartExtension();
+    for (const name of ["staging", "production"]) {
+      await workbench.runCommand("Cluster Observer: Remove Profile…", name);
+      assert.match(await workbench.dialog("Remove"), /Its stored passwords are deleted/);
+    }
+  });
 });
