@@ -92,6 +92,7 @@ const ORDERS: Record<string, FolderOrder> = {
         "open-rule.ts",
         "panel-controller.ts",
         "place-prompt.ts",
+        "server-events.ts",
         "starts-work.ts",
         "status.ts",
       ],

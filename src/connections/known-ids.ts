@@ -6,17 +6,25 @@ const MAX_PLACES = 50_000;
 /** The time for which a replaced ID is taken for the response of a node that has not heard of the new one. */
 const STALE_RESPONSE_MS = 60_000;
 
+/** No wipe is quicker. A response that lacks an ID so soon was written before the one that had it. */
+const MIN_WIPE_MS = 3_000;
+
 /** The IDs that one connection's servers have reported. It outlasts sessions, and so tells a wipe from a restart. */
 export class KnownIds {
   private readonly cluster = new Map<string, string>();
   private readonly places = new BoundedMap<string, string>(MAX_PLACES);
   private readonly replacedAt = new BoundedMap<string, number>(MAX_PLACES);
 
+  /** When the cluster last reported an ID that it had not had before. */
+  private extendedAt = 0;
+
   constructor(private readonly clock: Pick<Clock, "now"> = systemClock) {}
 
   /** Remembers the IDs, and returns the paths of the places that had another one. That of the cluster is empty. */
   update({ cluster, places }: ServerIds): readonly (readonly string[])[] {
-    const ofCluster = Object.entries(cluster);
+    const now = this.clock.now();
+    const ofCluster = Object.entries(cluster).filter(([, id]) => id !== null || now - this.extendedAt >= MIN_WIPE_MS);
+    if (ofCluster.some(([name, id]) => id && !this.cluster.has(name))) this.extendedAt = now;
     if (ofCluster.some(([, id]) => id && this.isStale(id))) return [];
     const changed = ofCluster.filter(([name, id]) => this.replace(this.cluster, name, id));
     if (changed.length > 0) {

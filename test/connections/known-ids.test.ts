@@ -36,6 +36,14 @@ describe("KnownIds", () => {
     assert.deepEqual([report("A", "t2"), report("A", "t1"), report("A", "t2")], [["/topics/orders"], [], []]);
   });
 
+  it("takes a vanished ID for a wipe, unless responses may have overtaken each other", () => {
+    const { clock, report } = create();
+    report("A", "t1", "g1");
+    assert.deepEqual(report("A", "t1", null), []);
+    clock.jump(10_000);
+    assert.deepEqual([report("A", undefined, null), report("A", "t2", "g2")], [["/"], []]);
+  });
+
   it("notices that a port leads to the first cluster again", () => {
     const { clock, report } = create();
     report("A");

@@ -15,6 +15,7 @@ import { SINGLE_TREE } from "../workbench/system-tree";
 import { TreeView } from "../workbench/tree-view";
 import { SearchPanel } from "./search-panel";
 
+const OFFER = "Show what your next runs change";
 const RECORDS = `{ "topic": "parcels", "records": [
   { "key": "P-1", "value": { "city": "Oslo" } },
   { "key": "P-2", "value": { "city": "Lima" } },
@@ -155,7 +156,7 @@ describe("a working day with the default settings", () => {
     await selectEditor("test.kafka.json");
     await workbench.page.keyboard.press("F5");
     await consumerNotes("fetched");
-    assert.doesNotMatch((await workbench.notifications()).join(), /changes/i);
+    assert.ok(!(await workbench.notifications()).join().includes(OFFER));
     await selectEditor("parcels");
     await panel.frame.getByRole("tab", { name: /^Consumers/ }).click();
     await panel.has("the group without a commit", (rows) => rows.flat().includes("labels"));
@@ -167,7 +168,7 @@ describe("a working day with the default settings", () => {
     await selectEditor("parcels");
     await pageLists("P-2", "P-1");
     await workbench.runCommand("Debug: Stop");
-    await workbench.page.locator(".statusbar.debugging").waitFor({ state: "hidden" });
+    await workbench.dismiss(OFFER);
     await workbench.showContainer();
   }
 
@@ -182,6 +183,7 @@ describe("a working day with the default settings", () => {
     await workbench.picture("day-stopped");
     for (const server of [redis, kafka]) rmSync(server.dir, { recursive: true });
     await Promise.all([startServers("evening"), workbench.dismiss("depot › Kafka is a new cluster.")]);
+    await pageSays("This page continues once the new cluster has it.");
     await pageLists();
     await tree.find(["Redis", "db0", "evening"]);
     await workbench.picture("day-wiped");

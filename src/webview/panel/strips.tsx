@@ -15,7 +15,7 @@ interface ProblemStripProps {
   readonly onAction: (action: string, row: string) => void;
 }
 
-const TONES: Partial<Record<Status["state"], string>> = { failed: "error", notRunning: "info" };
+const TONES: Partial<Record<Status["state"], string>> = { failed: "error", notRunning: "info", waiting: "info" };
 
 /** The failure of the last refresh. The element is always present, so that screen readers announce its content. */
 export function ProblemStrip({ status: { problem, state }, takenAt, onRetry, onAction }: ProblemStripProps) {
@@ -29,7 +29,9 @@ export function ProblemStrip({ status: { problem, state }, takenAt, onRetry, onA
           <Icon name={tone} />
           <p>
             <strong>{problem.what}</strong> {problem.why} {problem.fix}{" "}
-            {takenAt === undefined ? null : fill(words.lastGood, moment(takenAt, panel, Date.now()))}
+            {takenAt === undefined || state === "waiting"
+              ? null
+              : fill(words.lastGood, moment(takenAt, panel, Date.now()))}
             <TrailingLink link={problem.link} onAction={onAction} />
           </p>
           <button type="button" class="button" onClick={onRetry}>

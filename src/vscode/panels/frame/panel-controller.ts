@@ -1,9 +1,8 @@
 import type { ServerEvent } from "../../../connections/connection-state";
-import { type Address, containsAddress, formatAddress, parseAddress, shownPath } from "../../../core/address";
+import { type Address, formatAddress, parseAddress } from "../../../core/address";
 import { same } from "../../../core/collections/same";
 import { Failure } from "../../../core/failure";
-import { mayEndByItself } from "../../../core/polling";
-import { clockTime, type LocaleContext, render, type Text, text } from "../../../core/text";
+import { type LocaleContext, render, type Text, text } from "../../../core/text";
 import { unreadableMessage } from "../../../core/wording/unreadable-message";
 import type { MonitorState } from "../../../features/subscription";
 import type { Choices, Frame, ToPanel } from "../../../webview/panel/protocol/messages";
@@ -18,6 +17,7 @@ import type { KeptFields } from "./kept-fields";
 import type { Details, InitialChoices, PanelKind, PanelSubscription, RowView, Table } from "./kind";
 import { intervals, panelWords, RowDiff, readMessage } from "./messages";
 import { pinTimes } from "./pin-times";
+import { ServerEvents } from "./server-events";
 import { toStatus } from "./status";
 import { hasContent, TableWriter } from "./table-writer";
 import { type AnyKind, selectTab } from "./tabs/select-tab";
@@ -88,11 +88,7 @@ export class PanelController<S> {
   private details: ToPanel | undefined;
   /** The number of the latest table update. An older one that finishes later is not sent. */
   private update = 0;
-  /** These two are true from an event of the server until the page is shown. */
-  private hasServerReturned = false;
-  private isOutdated = false;
-  /** The last place of this page that was created again, and when that was noticed. */
-  private replaced?: { readonly name: string; readonly at: number };
+  private readonly serverEvents: ServerEvents;
 
   constructor(
     private readonly page: AnyKind<S>,
@@ -103,6 +99,7 @@ export class PanelController<S> {
     const initial = { filter: "", facets: {}, intervalMs: host.intervalMs, paused: false, utc: false };
     const fields = host.keptFields?.read();
     this.choices = { ...initial, ...kept, ...(fields && { fields }), panel: formatAddress(connection) };
+    this.serverEvents = new ServerEvents(connection);
     this.menus = new ItemMenus(host.items);
     this.stopListening = page.onDidChange?.(() => this.rewriteTable());
   }
@@ -154,19 +151,11 @@ export class PanelController<S> {
   }
 
   /** Repeats a failed read when its server returns, and starts afresh when its data was replaced. */
-  followServer({ kind, address }: ServerEvent): void {
-    if (kind === "returned") {
-      this.hasServerReturned = true;
-      this.recover();
-      return;
-    }
-    const isInside = containsAddress(address, this.connection);
-    if (this.subscription?.startAfresh) this.subscription.startAfresh(address);
-    else this.isOutdated ||= isInside;
+  followServer(event: ServerEvent): void {
+    if (!this.subscription) return;
+    const hasNews = this.serverEvents.add(event, this.subscription);
     this.recover();
-    if (address.path.length === 0 || !(isInside || containsAddress(this.connection, address))) return;
-    this.replaced = { name: shownPath(address.path.slice(-1)), at: Date.now() };
-    this.rewriteTable();
+    if (hasNews) this.rewriteTable();
   }
 
   showWritten(records: readonly Address[]): void {
@@ -275,15 +264,10 @@ export class PanelController<S> {
     this.stateChanged();
   }
 
-  /** Reads what the server's events have made necessary. A hidden page waits, and one with a monitor has that do it. */
+  /** A hidden or paused page reads nothing, and catches up with its server's events later. */
   private recover(): void {
-    if (!this.ready || this.choices.paused) return;
-    const hasFailed = this.hasServerReturned && mayEndByItself(this.state.failure);
-    const { subscription, isOutdated } = this;
-    this.hasServerReturned = false;
-    this.isOutdated = false;
-    if (hasFailed && subscription?.recover) subscription.recover();
-    else if ((hasFailed || isOutdated) && this.frame?.updates) subscription?.refresh();
+    if (this.subscription && this.ready && !this.choices.paused)
+      this.serverEvents.catchUp(this.subscription, this.frame?.updates);
   }
 
   /** Starts or resumes reading, as the choices say. */
@@ -489,13 +473,8 @@ export class PanelController<S> {
     const offered = intervals(reader, this.choices.intervalMs);
     const profiles = this.host.listChips?.();
     const heading = { ...parts.heading, ...(profiles && { profiles }) };
-    if (this.replaced) {
-      const { name, at } = this.replaced;
-      const fact = new TableWriter(reader).fact(text("{0} was created again, noticed at {1}", name, clockTime(at)), {
-        tone: "info",
-      });
-      heading.facts = [...(heading.facts ?? []), fact];
-    }
+    const { news } = this.serverEvents;
+    if (news) heading.facts = [...heading.facts, new TableWriter(reader).fact(news, { tone: "info" })];
     return { title: this.host.title, ...parts, heading, intervals: offered, words, locale: reader.locale };
   }
 

@@ -80,7 +80,9 @@ export function SearchTools(props: LinesProps) {
           <CountChips {...counting} />
         </ul>
       ) : null}
-      <SearchCaveats model={model} search={taken?.search} listsPlaces={listsPlaces} />
+      {state.status.state === "notRunning" ? null : (
+        <SearchCaveats model={model} search={taken?.search} listsPlaces={listsPlaces} />
+      )}
     </search>
   );
 }

@@ -2,7 +2,8 @@ import { type Address, containsAddress } from "../../../../../core/address";
 import type { Answers } from "../../../../../core/contract/edit";
 import type { PageSummary } from "../../../../../core/contract/place-page";
 import { systemClock } from "../../../../../core/deadline";
-import { type Failure, hasCode } from "../../../../../core/failure";
+import { Failure, hasCode } from "../../../../../core/failure";
+import { text } from "../../../../../core/text";
 import type { MonitorState } from "../../../../../features/subscription";
 import {
   CONSUMERS_TAB,
@@ -70,6 +71,8 @@ export class PageSearch implements PanelSubscription<PageSnapshot> {
   private mayRead = false;
   private cancelDelay: (() => void) | undefined;
   private lastFacts: PageSummary | undefined;
+  /** True from a wipe of the cluster until the place exists again. */
+  private isInNewCluster = false;
   private isPublishing = false;
   private isDisposed = false;
 
@@ -139,6 +142,7 @@ export class PageSearch implements PanelSubscription<PageSnapshot> {
   }
 
   startAfresh(place: Address): void {
+    this.isInNewCluster ||= place.path.length === 0;
     this.inner.startAfresh?.(place);
     if (containsAddress(place, this.parts.address)) this.reading.startAfresh();
   }
@@ -187,6 +191,7 @@ export class PageSearch implements PanelSubscription<PageSnapshot> {
     const { snapshot: facts } = this.reading.state.summary;
     if (!facts || facts === this.lastFacts) return;
     this.lastFacts = facts;
+    this.isInNewCluster = false;
     const { failure } = this.inner.state;
     if (hasCode(failure, "notFound") || hasCode(failure, "unavailable")) this.recover();
   }
@@ -200,6 +205,14 @@ export class PageSearch implements PanelSubscription<PageSnapshot> {
       tab === SEARCH_TAB
         ? { ...this.inner.state, snapshot }
         : { status: failure ? "failed" : content ? "done" : "waiting", snapshot, failure };
+    if (this.isInNewCluster && page.isFollowing) this.state = awaitCreation(this.state);
     this.parts.listener(this.state);
   }
+}
+
+/** A place that a new cluster does not have yet is no error, and no mistyped name. */
+function awaitCreation(state: MonitorState<PageSnapshot>): MonitorState<PageSnapshot> {
+  if (state.failure?.code !== "notFound") return state;
+  const fix = text("This page continues once the new cluster has it.");
+  return { ...state, status: "waiting", failure: new Failure({ ...state.failure, fix }) };
 }
