@@ -40,6 +40,8 @@ describe("everyday jobs in the workbench", () => {
     ];
     const settings = {
       "clusterObserver.profiles": [{ name: "shop", access: "edit", connections }],
+      // These tests are about Refresh and Turn On Live, which a document that updates by itself does not need.
+      "clusterObserver.liveTrees": "never",
       "clusterObserver.previewSize": 16,
     };
     workbench = await useSharedWindow({ settings });
@@ -147,6 +149,7 @@ describe("everyday jobs in the workbench", () => {
 
   it("follows a document that is still loading, and not the one before", async () => {
     await client.set("slow", "first");
+    await view.press("Refresh All");
     await view.find(at("slow"));
     const resume = freezeRedis(redis);
     try {

@@ -162,8 +162,8 @@ describe("trees beside a running program, without Refresh", () => {
     // This test and the next are about the checks of the Profiles view, which only the separate views have.
     await workbench.setUserSetting("clusterObserver.singleTree", false);
     await (await workbench.separateView("Redis")).expand("dev");
-    await workbench.restartExtension();
     const view = await workbench.separateView("Profiles", { alone: true });
+    await workbench.restartExtension();
     await shows(
       view,
       /^Overview: dev .*2 leaked.*\ndev.*\n.*\nJobs 5 jobs failed\nLocks 2 leaked\n.*\nprod.*\nRedis.*$/,

@@ -67,8 +67,8 @@ describe("Redis streams, job queues, reports and channels in the workbench", () 
     await server?.stop();
   });
 
-  it("opens Consumer Lag from its row without a question", async () => {
-    await (await view.row("Consumer Lag")).click();
+  it("opens Consumer Lag from the connection's menu without a question", async () => {
+    await view.menu("mine", "Consumer Lag");
     await panel.has("mailers (capped)", "Data loss");
     await panel.has("audit (jobs)", "Stopped");
     await panel.open("mailers (jobs)");

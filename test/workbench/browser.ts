@@ -31,12 +31,6 @@ export const TEST_SETTINGS: Settings = {
   "workbench.shadows": false,
 };
 
-/** The settings of a file that uses the sidebar as a new user gets it. */
-export const DEFAULT_SIDEBAR: Settings = {
-  "clusterObserver.singleTree": undefined,
-  "clusterObserver.liveTrees": undefined,
-};
-
 /** The settings of a file that reads tooltips. */
 export const TOOLTIPS: Settings = { "workbench.hover.delay": 500 };
 

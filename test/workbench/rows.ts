@@ -15,9 +15,9 @@ export interface Row {
 }
 
 /** Whether a row stands for this profile. The only profile of the single tree is named in the row Overview. */
-export function isProfile({ level, label, description }: Row, name: string): boolean {
+export function isProfile({ level, label, description, expanded }: Row, name: string): boolean {
   if (level !== 1) return false;
-  return label === "Overview" ? description.split(" · ").includes(name) : label === name;
+  return label === "Overview" ? description.split(" · ").includes(name) : label === name && expanded !== undefined;
 }
 
 /** Finds a row by the labels from the root down to it. The only profile of the single tree may be named too. */
