@@ -29,9 +29,7 @@ export function ProblemStrip({ status: { problem, state }, takenAt, onRetry, onA
           <Icon name={tone} />
           <p>
             <strong>{problem.what}</strong> {problem.why} {problem.fix}{" "}
-            {takenAt === undefined || state === "waiting"
-              ? null
-              : fill(words.lastGood, moment(takenAt, panel, Date.now()))}
+            {takenAt === undefined ? null : fill(words.lastGood, moment(takenAt, panel, Date.now()))}
             <TrailingLink link={problem.link} onAction={onAction} />
           </p>
           <button type="button" class="button" onClick={onRetry}>

@@ -457,7 +457,9 @@ export class PanelController<S> {
 
   sendStatus(): void {
     if (!this.ready) return;
-    const status = toStatus(this.state, this.view().reader, this.host.describeNotRunning?.());
+    // A paused page does not reconnect by itself.
+    const notRunning = this.choices.paused ? undefined : this.host.describeNotRunning?.();
+    const status = toStatus(this.state, this.view().reader, notRunning);
     this.host.post({ type: "status", status });
   }
 

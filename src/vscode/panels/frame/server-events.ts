@@ -16,7 +16,7 @@ export class ServerEvents {
 
   constructor(private readonly page: Address) {}
 
-  /** Returns whether `news` has changed. Rows that were replaced are dropped at once, where the page can do that. */
+  /** Returns whether `news` may have changed. Rows that were replaced are dropped at once, where the page can do that. */
   add({ kind, address }: ServerEvent, reads: PageReads): boolean {
     if (kind === "returned") {
       this.hasReturned = true;
@@ -25,8 +25,12 @@ export class ServerEvents {
     const coversPage = containsAddress(address, this.page);
     if (reads.startAfresh) reads.startAfresh(address);
     else this.isOutdated ||= coversPage;
-    if (address.path.length === 0 || !(coversPage || containsAddress(this.page, address))) return false;
-    this.news = text("{0} was created again, noticed at {1}", shownPath(address.path.slice(-1)), clockTime(Date.now()));
+    if (!coversPage && !containsAddress(this.page, address)) return false;
+    const name = shownPath(address.path.slice(-1));
+    this.news =
+      address.path.length === 0
+        ? undefined
+        : text("{0} was created again, noticed at {1}", name, clockTime(Date.now()));
     return true;
   }
 

@@ -12,7 +12,7 @@ export function toStatus<S>(
   reader: LocaleContext,
   notRunning?: Text,
 ): Status {
-  if (notRunning && status === "failed" && mayEndByItself(failure))
+  if (notRunning && (!failure || mayEndByItself(failure)))
     return {
       state: "notRunning",
       problem: { what: render(notRunning, reader), fix: render(CONTINUES_BY_ITSELF, reader) },

@@ -2,6 +2,7 @@
 import { Icon } from "../../shared/icons";
 import { usePanel } from "../hooks";
 import type { PanelModel } from "../model";
+import type { Status } from "../protocol/messages";
 import { type SearchedPlace, type SearchView, SHOW_VALUES } from "../protocol/search";
 import { TrailingLink } from "../trailing-link";
 import type { Words } from "../words";
@@ -13,11 +14,17 @@ interface ProgressProps {
   readonly search: SearchView | undefined;
 }
 
+interface CaveatsProps extends ProgressProps {
+  readonly listsPlaces: boolean;
+  readonly status: Status;
+}
+
 /** Below the toolbar. The caveats of several places arrive one by one and would move the rows, so `SearchNotes` has them. */
-export function SearchCaveats({ model, search, listsPlaces }: ProgressProps & { readonly listsPlaces: boolean }) {
+export function SearchCaveats({ model, search, listsPlaces, status }: CaveatsProps) {
   const { words } = usePanel();
   const { places = [], hidden, hint, hintLink, plan, unreadValues } = search ?? {};
   const only = places.length === 1 ? places[0] : undefined;
+  const isRunning = status.state !== "notRunning";
   return (
     <>
       {plan !== undefined ? (
@@ -25,11 +32,11 @@ export function SearchCaveats({ model, search, listsPlaces }: ProgressProps & { 
           {plan}
         </p>
       ) : null}
-      {only && (needsAttention(only) || (only.state === "failed" && only.text)) ? (
+      {only && (needsAttention(only) || (only.state === "failed" && only.text && isRunning)) ? (
         <p class="search-state">
-          {/* The strip above has the failure of the only place. */}
+          {/* The strip below has the failure of the only place. */}
           <Icon name={only.state === "failed" ? "info" : chooseIcon(only)} />
-          <PlaceProgress model={model} place={only} />
+          <PlaceProgress model={model} place={{ ...only, canContinue: only.canContinue && isRunning }} />
         </p>
       ) : null}
       {unreadValues ? (

@@ -80,9 +80,7 @@ export function SearchTools(props: LinesProps) {
           <CountChips {...counting} />
         </ul>
       ) : null}
-      {state.status.state === "notRunning" ? null : (
-        <SearchCaveats model={model} search={taken?.search} listsPlaces={listsPlaces} />
-      )}
+      <SearchCaveats model={model} search={taken?.search} listsPlaces={listsPlaces} status={state.status} />
     </search>
   );
 }

@@ -36,5 +36,7 @@ describe("the server's events on a page that is read on request", () => {
     events.catchUp(reads, "onRequest");
     assert.equal(reads.count, 1);
     assert.match(inEnglish(events.news ?? assert.fail()), /^orders was created again/);
+    events.add({ kind: "replaced", address: KAFKA }, reads);
+    assert.equal(events.news, undefined, "it is no news of the next cluster");
   });
 });

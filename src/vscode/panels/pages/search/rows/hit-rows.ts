@@ -220,7 +220,8 @@ export async function searchTable(
         : [],
     fields,
     isPartial: hasMoreHits(snapshot),
-    takenAt,
+    // A search that has failed at once has read nothing.
+    takenAt: places.every(({ failure, progress }) => failure && !progress) && !hits.length ? undefined : takenAt,
     summary: search.groups?.summary ?? write.say(summarizeHits(snapshot)),
     search,
     missing: listProblems(snapshot, write),
