@@ -32,6 +32,7 @@ function createAnsweredBox(typed: string) {
     onDidAccept: accepted.event,
     onDidChangeValue() {},
     onDidHide() {},
+    onDidTriggerButton() {},
     hide() {},
     show() {
       this.value = typed;
