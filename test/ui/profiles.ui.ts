@@ -103,7 +103,7 @@ describe("profiles in the workbench", () => {
     await eventually(
       "the reason",
       async () => (await view.find(["dead", "HDFS"])).description,
-      (said) => said === `not running · ${dead} · production`,
+      (said) => said === `connection refused · ${dead} · production`,
     );
     assert.match(await view.hover("dead", "HDFS"), new RegExp(`${dead}\\srefused`));
     await workbench.picture("failed");
