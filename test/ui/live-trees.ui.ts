@@ -162,6 +162,8 @@ describe("trees beside a running program, without Refresh", () => {
     // This test and the next are about the checks of the Profiles view, which only the separate views have.
     await workbench.setUserSetting("clusterObserver.singleTree", false);
     await (await workbench.separateView("Redis")).expand("dev");
+    const profiles = await workbench.separateView("Profiles");
+    await eventually(async () => assert.match((await profiles.find(["dev", "Redis"])).accessible, / · Available, /));
     const view = await workbench.separateView("Profiles", { alone: true });
     await workbench.restartExtension();
     await shows(
