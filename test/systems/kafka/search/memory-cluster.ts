@@ -81,6 +81,7 @@ export class MemoryCluster {
 
   formatBrokerAddress = (id: number): string => `localhost:${id}`;
   announce(): void {}
+  noteIds(): void {}
 
   /** Metadata and DescribeConfigs */
   async ask(api: string, fields: Struct, __?: number, pieces?: { take(item: Fields): void }): Promise<Fields> {

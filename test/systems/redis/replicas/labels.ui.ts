@@ -64,7 +64,7 @@ describe("the label of a replica's answer", () => {
       await click(key);
       await page.locator(".view-lines", { hasText: content }).waitFor();
       await page.locator(".codelens-decoration", { hasText: fromReplica(replica) }).waitFor();
-      await page.locator(".statusbar-item", { hasText: /Read .* · replica/ }).waitFor();
+      await page.locator(".statusbar-item", { hasText: "Live · replica" }).waitFor();
     }
     await workbench.picture("replica-document");
   });
