@@ -137,8 +137,18 @@ describe("the profile of a page", () => {
     await workbench.picture("profile-table");
   });
 
+  it("has the focus after Go to Address, and passes F1 on to the palette", async () => {
+    await open("hdfs/data/shop/warehouse");
+    await panel.frame.locator(".list table:focus").waitFor();
+    await workbench.page.keyboard.press("F1");
+    await workbench.quickInput.widget.waitFor();
+    await workbench.quickInput.cancel();
+  });
+
   it("keeps the tab of a directory, and the filter of its rows", async () => {
     await open("hdfs/data/shop/warehouse/orders");
+    // The page takes the focus, which would close a menu that is already open.
+    await panel.frame.locator(".list table:focus").waitFor();
     await workbench.page.locator(".monaco-list-row.selected", { hasText: "orders" }).click({ button: "right" });
     await chooseFromMenu(workbench.page, "Open as Table");
     const box = () => panel.frame.getByRole("textbox", { name: /^Search All Rows/ });
