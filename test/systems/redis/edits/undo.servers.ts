@@ -252,6 +252,8 @@ describe("the undo of Redis edits", () => {
       await client.pexpire("k", HOUR);
       await client.call("HPEXPIRE", "k", 2 * HOUR, "FIELDS", 1, "a");
       const [before, expiry] = [digest(), await client.pexpiretime("k")];
+      const readFieldExpiry = () => cli("HPEXPIRETIME", "k", "FIELDS", "1", "a");
+      const fieldExpiry = readFieldExpiry();
       for (const [type, value] of [
         ["string", "李\n"],
         ["list", '["x", {"base64": "/w=="}]'],
@@ -269,7 +271,7 @@ describe("the undo of Redis edits", () => {
         assert.equal(told(await applyUndoOf(outcome)), "Undid the change to k.", type);
         assert.equal(digest(), before);
         assertNear(await client.pexpiretime("k"), expiry);
-        assertNear(cli("HPTTL", "k", "FIELDS", "1", "a"), 2 * HOUR);
+        assertNear(readFieldExpiry(), fieldExpiry);
       }
     });
 
