@@ -55,6 +55,8 @@ const pollKey = (feature: MonitoredFeature, connection: Connection): string =>
  */
 export class TroubleBoard {
   private readonly polls = new Map<string, Poll>();
+  /** The IDs of the profiles that had job queues when they were last read. */
+  private readonly withJobs = new Set<string>();
   private polled: ReadonlySet<string> = new Set();
   /** The history keys of the connections that may be checked in spite of a trace. Other servers get another key. */
   private readonly allowed = new WeakSet<object>();
@@ -105,7 +107,14 @@ export class TroubleBoard {
           result: this.find(topic, connection) ?? this.explain(topic, connection, mayPoll),
         }));
       // Most servers have no job queues. The summary of lag has the same source, and says what was not read.
-      if (topic === "jobs" && !all.some(({ result }) => "rows" in result && result.rows > 0)) return [];
+      if (
+        topic === "jobs" &&
+        !this.hasJobs(
+          profile,
+          all.map(({ result }) => result),
+        )
+      )
+        return [];
       return summarizeTrouble(topic, all) ?? [];
     });
   }
@@ -159,6 +168,13 @@ export class TroubleBoard {
       poll.subscription?.set({ intervalMs });
     };
     poll.subscription ??= monitor.subscribe({ intervalMs, listener, isSummary: true });
+  }
+
+  /** A profile keeps its row of jobs until a read finds none, since a row that comes and goes moves those below it. */
+  private hasJobs(profile: string, results: readonly (Findings | Unread)[]): boolean {
+    if (results.some((result) => "rows" in result && result.rows > 0)) this.withJobs.add(profile);
+    else if (results.every((result) => "rows" in result)) this.withJobs.delete(profile);
+    return this.withJobs.has(profile);
   }
 
   private isOpen(connection: Connection): boolean {

@@ -26,6 +26,14 @@ type PageContent = TroubleSummary | { readonly topic: "overview"; readonly ages:
 
 export const isPageLinkRow = (row: object): row is PageLinkRow => "content" in row;
 
+const notChecked = (topic: TroubleSummary["topic"], target: TroubleSummary["target"]): TroubleSummary => ({
+  topic,
+  level: "unknown",
+  words: [text("not checked")],
+  gaps: [],
+  target,
+});
+
 const listTopics = (contents: readonly PageContent[]) => contents.map(({ topic }) => topic);
 
 /**
@@ -73,9 +81,16 @@ export class PageRows {
     const ages = this.views.flatMap(({ system, tree: { stale } }) =>
       stale?.name === profile.name ? formatAge({ ...stale, name: system.title }) : [],
     );
-    const jobs = this.trouble.findSummary(profile, "jobs");
+    const jobs = this.summarizeJobs(profile);
     const summaries = [this.summarize(profile, "lag"), jobs, this.summarize(profile, "locks")];
     return [{ topic: "overview", ages }, ...summaries.filter((summary) => summary !== undefined)];
+  }
+
+  /** The row stays while no connection is open, so that a restart of the servers moves nothing. */
+  private summarizeJobs(profile: Profile): TroubleSummary | undefined {
+    if (this.trouble.findSummary(profile, "lag")) return this.trouble.findSummary(profile, "jobs");
+    const before = this.shown.get(profile)?.find(({ content }) => content.topic === "jobs")?.content;
+    return before?.topic === "jobs" ? notChecked("jobs", { connection: before.target.connection }) : undefined;
   }
 
   /** Undefined if no connection of the profile has that page. */
@@ -84,7 +99,7 @@ export class PageRows {
     if (!usual) return undefined;
     const target = { connection: connectionAddress(usual) };
     const found = this.trouble.findSummary(profile, topic);
-    if (!found) return { topic, level: "unknown", words: [text("not checked")], gaps: [], target };
+    if (!found) return notChecked(topic, target);
     // “kafka not checked” leads to Kafka, and not to the Redis that happens to be open.
     const isCalm = found.target.id === undefined && !found.target.trace;
     return isCalm && this.services.observer.state(usual).state === "closed" ? { ...found, target } : found;

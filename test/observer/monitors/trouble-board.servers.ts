@@ -60,7 +60,9 @@ describe("the trouble of a profile", () => {
     await observer.check(REDIS, NEVER);
     await shows(TROUBLE);
     board.setPolled([]);
-    assert.deepEqual([read(false), isPolling()], [forAll("not checked in production"), false]);
+    // The row of jobs stays, so that the rows below it do not move.
+    const unchecked = ["lag", "jobs", "locks"].map((topic) => `${topic}: not checked in production`);
+    assert.deepEqual([read(false), isPolling()], [unchecked, false]);
     board.setPolled(["dev"]);
     await shows(TROUBLE);
     await server.end();
