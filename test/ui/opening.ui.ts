@@ -97,6 +97,8 @@ describe("opening rows", () => {
   });
 
   it("says why a row cannot be opened, and leaves no empty tab behind", async () => {
+    // A live tree could remove the row before the click.
+    await workbench.setUserSetting("clusterObserver.liveTrees", "never");
     await client.del("e");
     await (await row("e")).click();
     // VS Code requests size and content together, and the first failure is shown.

@@ -15,7 +15,7 @@ import type { TreeView } from "../workbench/tree-view";
 import { SearchPanel } from "./search-panel";
 
 const TOP = "a-single-tree";
-const ROWS = ["Overview", "Consumer Lag", "Locks", "HDFS", "Redis", "Kafka"];
+const ROWS = ["Overview", "Consumer Lag", "Jobs", "Locks", "HDFS", "Redis", "Kafka"];
 
 describe("the default sidebar", () => {
   const { hdfs, kafka } = servers();
@@ -213,6 +213,6 @@ describe("the default sidebar", () => {
     await workbench.quickInput.type(server.url);
     await workbench.quickInput.says(`${server.port}`);
     await workbench.quickInput.accept();
-    await shows("Overview", "Consumer Lag", "Locks", "Redis", "db0", "Channels");
+    await shows("Overview", "Consumer Lag", "Jobs", "Locks", "Redis", "db0", "Channels");
   });
 });

@@ -26,18 +26,10 @@ type PageContent = TroubleSummary | { readonly topic: "overview"; readonly ages:
 
 export const isPageLinkRow = (row: object): row is PageLinkRow => "content" in row;
 
-const notChecked = (topic: TroubleSummary["topic"], target: TroubleSummary["target"]): TroubleSummary => ({
-  topic,
-  level: "unknown",
-  words: [text("not checked")],
-  gaps: [],
-  target,
-});
-
 const listTopics = (contents: readonly PageContent[]) => contents.map(({ topic }) => topic);
 
 /**
- * The rows Overview, Consumer Lag, Jobs and Locks of the single tree. Except for Jobs, they are there before anything is
+ * The rows Overview, Consumer Lag, Jobs and Locks of the single tree. They are there before anything is
  * connected, so that the rows below them do not move.
  */
 export class PageRows {
@@ -81,16 +73,18 @@ export class PageRows {
     const ages = this.views.flatMap(({ system, tree: { stale } }) =>
       stale?.name === profile.name ? formatAge({ ...stale, name: system.title }) : [],
     );
-    const jobs = this.summarizeJobs(profile);
-    const summaries = [this.summarize(profile, "lag"), jobs, this.summarize(profile, "locks")];
+    const summaries = [this.summarize(profile, "lag"), this.summarizeJobs(profile), this.summarize(profile, "locks")];
     return [{ topic: "overview", ages }, ...summaries.filter((summary) => summary !== undefined)];
   }
 
-  /** The row stays while no connection is open, so that a restart of the servers moves nothing. */
+  /** Most servers have no job queues, so the row says nothing until one is found. */
   private summarizeJobs(profile: Profile): TroubleSummary | undefined {
-    if (this.trouble.findSummary(profile, "lag")) return this.trouble.findSummary(profile, "jobs");
-    const before = this.shown.get(profile)?.find(({ content }) => content.topic === "jobs")?.content;
-    return before?.topic === "jobs" ? notChecked("jobs", { connection: before.target.connection }) : undefined;
+    const usual = profile.connections.find(({ system }) => findSystem(system)?.offers?.lag?.kinds.includes("jobs"));
+    if (!usual) return undefined;
+    const target = { connection: connectionAddress(usual) };
+    return (
+      this.trouble.findSummary(profile, "jobs") ?? { topic: "jobs", level: "unknown", words: [], gaps: [], target }
+    );
   }
 
   /** Undefined if no connection of the profile has that page. */
@@ -99,7 +93,7 @@ export class PageRows {
     if (!usual) return undefined;
     const target = { connection: connectionAddress(usual) };
     const found = this.trouble.findSummary(profile, topic);
-    if (!found) return notChecked(topic, target);
+    if (!found) return { topic, level: "unknown", words: [text("not checked")], gaps: [], target };
     // “kafka not checked” leads to Kafka, and not to the Redis that happens to be open.
     const isCalm = found.target.id === undefined && !found.target.trace;
     return isCalm && this.services.observer.state(usual).state === "closed" ? { ...found, target } : found;

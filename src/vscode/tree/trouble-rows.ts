@@ -202,10 +202,11 @@ export function buildTroubleItem({ topic, level, words, gaps, target }: TroubleS
   const item = new TreeItem(localize(TOPICS[topic].label));
   item.description = localizeAll(words);
   item.iconPath = buildLevelIcon(level, TOPICS[topic].icon);
-  const lines = [`${item.label} · ${item.description}`, ...gaps.slice(0, MAX_GAPS).map((gap) => localize(gap))];
+  const parts = [item.label, item.description].filter(Boolean);
+  const lines = [parts.join(" · "), ...gaps.slice(0, MAX_GAPS).map((gap) => localize(gap))];
   item.tooltip = new MarkdownString(lines.map(wrappable).join("\n\n"));
   item.contextValue = "trouble";
   item.command = { command: `${SECTION}.showTrouble`, title: l10n.t("Open"), arguments: [topic, target] };
-  item.accessibilityInformation = { label: `${item.label}, ${item.description}` };
+  item.accessibilityInformation = { label: parts.join(", ") };
   return item;
 }
