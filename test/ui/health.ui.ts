@@ -58,7 +58,9 @@ describe("Cluster Health", () => {
   it("shows its health on an expanded connection only if it is bad, and polls only while it is expanded", async () => {
     const view = await workbench.view("Redis");
     await view.expand("mine › cache");
-    assert.equal((await view.find(["mine › cache"])).description, new URL(redis.url).host);
+    await eventually(async () =>
+      assert.equal((await view.find(["mine › cache"])).description, new URL(redis.url).host),
+    );
     await setMaxMemory("1");
     assert.match(await redisCli(redis, ["SET", "a", "b"]), /^OOM/);
     await view.pane.locator(".monaco-list-row", { hasText: FULL }).waitFor();
