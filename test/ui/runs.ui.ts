@@ -85,7 +85,11 @@ describe("F5 with the example service", () => {
     workbench = await openWorkbench({
       folder,
       builtIn: ["ms-vscode.js-debug", "markdown-language-features"],
-      settings: { "clusterObserver.profiles": [profile] },
+      settings: {
+        "clusterObserver.profiles": [profile],
+        // A test cannot read a terminal that is drawn on a canvas.
+        "terminal.integrated.gpuAcceleration": "off",
+      },
       viewport: { width: 1440, height: 900 },
     });
     panel = new ChangesPanel(workbench);
@@ -199,6 +203,7 @@ describe("F5 with the example service", () => {
         await workbench.page.locator(".terminal-command-decoration").first().waitFor();
         await keyboard.type(`"${process.execPath}" checkout/service.js\n`);
       });
+      await workbench.page.locator(".xterm-rows", { hasText: "RoundRobinAssigner" }).waitFor();
       await keyboard.press("Control+C");
       await lag.details.getByText(OWN_STOP).waitFor();
       await workbench.runCommand("Debug Console: Focus on Debug Console View");

@@ -10,6 +10,11 @@ const MAX_RUNS = 50;
 const MAX_CLIENTS = 30;
 /** How often an open run is stored, and so the most of a pause that a reload forgets. */
 const SAVE_MS = 10_000;
+/**
+ * How long a task or a terminal's command may have run when VS Code reports its start. The report passes through the
+ * window, which can be busy for seconds, above all while it opens a terminal.
+ */
+const MAX_START_DELAY_MS = 10_000;
 
 interface RunLogParts {
   readonly clock: Clock;
@@ -47,10 +52,11 @@ export class RunLog {
     return this.list().filter(({ pauses }) => pauses.some(({ to }) => to === undefined));
   }
 
-  /** Lists the programs that the user has stopped, each from its start to its stop. */
+  /** Lists the programs that the user has stopped, each from its earliest possible start to its stop. */
   listStopped(): readonly Period[] {
     const debugged = this.list().flatMap(({ from, to, wasStopped }) => (wasStopped && to ? { from, to } : []));
-    return [...debugged, ...this.terminalRuns];
+    const inTerminals = this.terminalRuns.map(({ from, to }) => ({ from: from - MAX_START_DELAY_MS, to }));
+    return [...debugged, ...inTerminals];
   }
 
   /** Notes that the user has just stopped a task, or a command in a terminal. */

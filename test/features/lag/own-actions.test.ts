@@ -1,8 +1,10 @@
 import assert from "node:assert/strict";
 import type { GroupSample } from "../../../src/core/contract/lag";
 import type { Period } from "../../../src/core/contract/programs";
+import { systemClock } from "../../../src/core/deadline";
 import { type GroupEdit, OwnActionMarker } from "../../../src/features/lag/own-actions";
 import { findInGroups } from "../../../src/features/trouble/findings";
+import { RunLog } from "../../../src/observer/programs/run-log";
 import { rowTone } from "../../../src/vscode/panels/pages/monitors/lag-figures";
 import { EMPTY, MINUTE, OWNED, Scenario, SECOND } from "./scenario";
 
@@ -87,6 +89,19 @@ describe("a verdict that the user has caused", () => {
     stop(5 * SECOND);
     assert.equal(await look(EMPTY, 40), "STOPPED error 1");
   });
+
+  for (const [seconds, expected] of [
+    [5, "STOPPED muted 0"],
+    [15, "STOPPED error 1"],
+  ] as const)
+    it(`is ${expected} if a terminal reports its command ${seconds} seconds after the join`, async () => {
+      const log = new RunLog({ clock: { ...systemClock, now: () => scenario.now }, changed: () => {} });
+      await consume();
+      const joinedAt = scenario.now - 20 * SECOND;
+      log.addStop(joinedAt + seconds * SECOND);
+      stoppedRuns.push(...log.listStopped());
+      assert.equal(await look(EMPTY, 40), expected);
+    });
 
   it("is red for a member that left before the stop", async () => {
     await consume();
