@@ -301,6 +301,11 @@ export class Sessions {
     return this.pool.run(address, signal, ({ edits }, inner) => required(edits && call(edits, inner), unsupported));
   }
 
+  /** Returns the edits of a connection, for work that has no deadline as a whole. Each of its requests has one. */
+  loadEdits(address: Address, signal: AbortSignal): Promise<EditSource> {
+    return this.withEdits(address, signal, async (edits) => edits);
+  }
+
   /**
    * Returns the source for checks against the schema registry. A check has no deadline as a whole, since a schema may
    * have many imports. Each of its requests has one.

@@ -26,7 +26,7 @@ export class Undos {
   }
 
   source(at: Address): Promise<EditSource> {
-    return this.observer.withEdits(at, NEVER, async (edits) => edits);
+    return this.observer.loadEdits(at, NEVER);
   }
 
   offer(at: Address, plan: EditPlan, size?: "cell") {

@@ -23,7 +23,7 @@ export function createFormPlanner(
   ownSource?: EditSource,
 ): Planner {
   return async (_progress, signal) => {
-    const source = ownSource ?? (await sessions.withEdits(at, signal, async (edits) => edits));
+    const source = ownSource ?? (await sessions.loadEdits(at, signal));
     return source.plan(id, targets, answers, signal);
   };
 }
@@ -36,7 +36,7 @@ export async function planEdit(
   plan: (source: EditSource) => Promise<EditPlan>,
 ): Promise<EditPlan> {
   const connection = requireEditable(sessions, at);
-  const source = await sessions.withEdits(at, signal, async (edits) => edits);
+  const source = await sessions.loadEdits(at, signal);
   return guardPlan(sessions, at, connection, await plan(source));
 }
 

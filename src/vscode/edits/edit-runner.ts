@@ -296,7 +296,7 @@ export class EditRunner {
     const system = findSystem(this.services.observer.connection(at)?.system ?? "");
     const creation = system?.edits?.find(({ id }) => id === CREATE_TOPIC);
     if (name === undefined || !creation) throw error;
-    const source = await this.services.observer.withEdits(at, new AbortController().signal, async (edits) => edits);
+    const source = await this.services.observer.loadEdits(at, new AbortController().signal);
     const created = await this.runForm({
       edit: creation,
       targets: [root(at.profile, at.connection)],

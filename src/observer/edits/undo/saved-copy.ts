@@ -15,7 +15,7 @@ export const openUndo = (observer: Observer, record: EditRecord): Required<Pick<
 
 function openCopy(observer: Observer, record: EditRecord): SavedCopy {
   const openSource = async (at: Address, signal: AbortSignal) =>
-    requireSavedEdits(await observer.withEdits(at, signal, async (edits) => edits));
+    requireSavedEdits(await observer.loadEdits(at, signal));
   return {
     exportPath: record.exportPath,
     show: (signal) => showRecord(record, signal),
