@@ -54,7 +54,8 @@ export function openSavedLines({ items }: SavedEdit, notes: readonly Note[]): Im
         before === undefined ? [] : { name: fromBase64(name), content: fromBase64(before) };
       return toEntryLines(note, note.type, listNotedEntries(notes).flatMap(toContent));
     }
-    default:
+    case "void":
+    case undefined:
       return undefined;
   }
 }
