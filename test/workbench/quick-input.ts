@@ -107,14 +107,19 @@ export class QuickInput {
    * Looking and clicking are one step in the page.
    */
   tryPick(label: string): Promise<boolean> {
-    return this.entries.evaluateAll((rows, wanted) => {
-      const row = rows.find((one) => {
-        const text = one.querySelector(".label-name")?.textContent;
-        return text === wanted || text?.replace(/ \(.*\)|（.*）/, "") === wanted;
-      });
-      row?.click();
-      return row !== undefined;
-    }, label);
+    return this.entries.evaluateAll(
+      (rows, { wanted, widget }) => {
+        // Playwright has found the rows in an earlier step. A webview may since have taken the focus, and closed the box.
+        const listed = rows.filter((one) => one.closest(widget) && one.checkVisibility());
+        const row = listed.find((one) => {
+          const text = one.querySelector(".label-name")?.textContent;
+          return text === wanted || text?.replace(/ \(.*\)|（.*）/, "") === wanted;
+        });
+        row?.click();
+        return row !== undefined;
+      },
+      { wanted: label, widget: WIDGET },
+    );
   }
 
   /** Clicks a button in the title, such as "Back". Its label may also contain a keyboard shortcut. */
