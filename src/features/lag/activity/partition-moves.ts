@@ -46,7 +46,8 @@ export class PartitionMoves {
   /** Whether a record came in a period. It is assumed if all that are known came later, and there are more. */
   hasWriteBetween(from: number, to: number): boolean {
     const [first] = this.writes;
-    if (first?.records && first.at > from && first.from !== this.sample.logStart) return true;
+    const isExact = first !== undefined && first.after === undefined;
+    if (isExact && first.at > from && first.from !== this.sample.logStart) return true;
     return this.writes.some(({ at, until }) => until > from && at <= to);
   }
 

@@ -217,6 +217,22 @@ describe("other causes", () => {
     assert.equal(await explain(script, 60), "none");
   });
 
+  for (const perSecond of [0.1, 1, 3, 100])
+    it(`remark on members without a commit at the first look, with ${perSecond} records a second`, async () => {
+      const script: Script = {
+        partitions: [(second) => [0, Math.floor(second * perSecond)]],
+        row: () => ({ committed: undefined, lag: undefined }),
+        source: {
+          async readWrites({ offset: from }, end) {
+            const offsets = Array.from({ length: Number(end - from) }, (_, index) => from + BigInt(index));
+            const records = offsets.map((offset) => ({ offset, at: toTime(Number(offset) / perSecond) }));
+            return { records, next: end, bytes: 80 };
+          },
+        },
+      };
+      assert.match(await explain(script, 600), /^never-commits: /);
+    });
+
   it("leave the verdict as it is if their evidence cannot be read", async () => {
     const source = { findTransaction: () => Promise.reject(new Error("Denied")) };
     const world = new World({ partitions: [steady(600)], openAt: 6_000n, source }, 1_002);
