@@ -35,7 +35,7 @@ export async function run({ smoke }: { readonly smoke: boolean }): Promise<objec
       do [cursor] = await client.scan(cursor, "COUNT", 1000, "TYPE", "stream");
       while (cursor !== "0");
       const reads = client.pipeline();
-      for (const key of keys) reads.xinfo("STREAM", key).xinfo("GROUPS", key);
+      for (const key of keys) reads.xinfo("STREAM", key).xinfo("GROUPS", key).xpending(key, "workers", "-", "+", 1);
       assert.ok((await reads.exec())?.every(([error]) => !error));
     }
 
