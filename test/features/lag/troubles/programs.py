@@ -82,12 +82,12 @@ class Program:
         consumers.append(thread := spawn(run))
         return thread
 
-    def consume_each(self, bad, reaction):
+    def consume_each(self, bad, reaction, client="rdkafka"):
         """Commits each record. At the value `bad`, it "restarts", "exits", "retries" or "skips"."""
 
         def run():
             config = {**COMMON, "group.id": self.name, "auto.offset.reset": "earliest", "enable.auto.commit": False}
-            consumer = Consumer({**config, "max.poll.interval.ms": 50_000})
+            consumer = Consumer({**config, "client.id": client, "max.poll.interval.ms": 50_000})
             consumer.subscribe(self.topics)
             while not self.stopping.is_set():
                 record = consumer.poll(1)
@@ -125,9 +125,9 @@ class Program:
         own.flush()
         return own
 
-    def warm_up(self):
+    def warm_up(self, value=b"{}"):
         for _ in range(25):
-            self.write(1)
+            self.write(1, value=value)
             sleep(1)
 
 
@@ -181,11 +181,12 @@ def skipped_malformed_record(p):
 
 
 def new_compression(p, reaction="restarts"):
-    """librdkafka has every codec, so its consumer only acts as if it lacked this one."""
+    """librdkafka has every codec, so its consumer hides its library, and only acts as if it lacked this one."""
     value = b'"%s"' % (b"a" * 500)
     p.create()
-    p.consume_each(value, reaction)
-    p.warm_up()
+    p.consume_each(value, reaction, client="app")
+    # Small records would be uncompressed with any producer.
+    p.warm_up(value.upper())
     compressing = Producer({**COMMON, "compression.type": "snappy"})
     p.write(5, through=compressing, value=value)
     compressing.flush()
