@@ -58,7 +58,7 @@ describe("from observing to editing in the workbench", () => {
   });
 
   const rewrite = async (content: string) => {
-    await workbench.page.locator(".monaco-editor .view-lines").first().click();
+    await workbench.clickEditor();
     await workbench.page.keyboard.press("Control+A");
     await workbench.page.keyboard.press("Delete");
     await workbench.page.keyboard.insertText(content);
@@ -99,7 +99,7 @@ describe("from observing to editing in the workbench", () => {
     await view.expand("shop", `db${DB}`);
     await workbench.openDocument(view, ["shop", `db${DB}`, "greeting"]);
     await workbench.editorText("hello");
-    await workbench.page.locator(".monaco-editor .view-lines").first().click();
+    await workbench.clickEditor();
     await workbench.page.keyboard.press("x");
     const message = workbench.page.locator(".monaco-editor-overlaymessage");
     await message.waitFor();
@@ -138,7 +138,7 @@ describe("from observing to editing in the workbench", () => {
     assert.equal(await dirty(), 1);
     assert.deepEqual(await workbench.notifications(), []);
     assert.equal(await workbench.page.locator(".monaco-dialog-box").count(), 0);
-    await workbench.page.locator(".monaco-editor .view-lines").first().click();
+    await workbench.clickEditor();
     await workbench.page.keyboard.press("Control+S");
     await workbench.dialog("Save");
     await eventually(

@@ -52,7 +52,9 @@ describe("the Redis console", () => {
   }
 
   async function addLine(line: string): Promise<void> {
-    await workbench.page.locator(".editor-group-container").first().locator(".view-line").first().click();
+    await workbench.clickEditor(
+      workbench.page.locator(".editor-group-container").first().locator(".view-line").first(),
+    );
     await press("ControlOrMeta+a");
     await press("ArrowRight");
     await press("Enter");

@@ -105,7 +105,7 @@ describe("everyday jobs in the workbench", () => {
   });
 
   it("never replaces unsaved text", async () => {
-    await workbench.page.locator(".editor-instance .view-lines").click();
+    await workbench.clickEditor(workbench.page.locator(".editor-instance .view-lines"));
     await workbench.page.keyboard.type(" and typed");
     await press("Turn On Live");
     await client.set("note", "changed elsewhere");
@@ -135,7 +135,7 @@ describe("everyday jobs in the workbench", () => {
     const isExact = () => lens("Show Formatted").isVisible();
     await repeatUntil("clicking Show Exact Text", () => lens("Show Exact Text").click(), isExact);
     await statusSays(/^JSON$/);
-    await workbench.page.locator(".editor-instance .view-lines").click();
+    await workbench.clickEditor(workbench.page.locator(".editor-instance .view-lines"));
     for (const key of ["ControlOrMeta+Home", "ArrowRight", "Space", "ControlOrMeta+S"])
       await workbench.page.keyboard.press(key);
     await workbench.dialog("Save");

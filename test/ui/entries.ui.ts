@@ -394,7 +394,7 @@ describe("the page of a collection, in the single tree", () => {
     await workbench.page.keyboard.press("F2");
     await workbench.editorText("second");
     // The exact text appears first, and only its formatted form has this space.
-    await workbench.page.locator(".monaco-editor .view-line", { hasText: /"note":\s"/ }).click();
+    await workbench.clickEditor(workbench.page.locator(".monaco-editor .view-line", { hasText: /"note":\s"/ }));
     for (const key of ["End", "ArrowLeft", "x"]) await workbench.page.keyboard.press(key);
     await workbench.page.locator(".tab.active.dirty").waitFor();
     await client.lpush("moving", "b");
@@ -408,7 +408,7 @@ describe("the page of a collection, in the single tree", () => {
 
   it("saves an element's document after an append, but not over an equal element after a shift", async () => {
     const type = async (typed: string) => {
-      await workbench.page.locator(".monaco-editor .view-lines").first().click();
+      await workbench.clickEditor();
       await workbench.page.keyboard.press("ControlOrMeta+A");
       await workbench.page.keyboard.insertText(typed);
       await workbench.page.locator(".tab.active.dirty").waitFor();

@@ -169,7 +169,7 @@ describe("profiles and names from untrusted sources", () => {
         .locator(".notification-list-item-message a, .dialog-message-container a, .dialog-message-container .codicon")
         .count();
     await workbench.openDocument(view, ["own", `db${DB}`, name], title);
-    await workbench.page.locator(".monaco-editor .view-lines").first().click();
+    await workbench.clickEditor();
     await workbench.page.keyboard.insertText("mine");
     await workbench.page.keyboard.press("Control+S");
     await workbench.dialog("Cancel");

@@ -350,7 +350,9 @@ describe("edits of Kafka in the workbench", () => {
       await produce();
       assert.deepEqual((await values()).slice(2), [".\0"]);
       // The dialog has taken the focus. VS Code then drops its request for the links, until the editor has it again.
-      await workbench.page.locator(".editor-instance .view-line", { hasText: "partition" }).last().click();
+      await workbench.clickEditor(
+        workbench.page.locator(".editor-instance .view-line", { hasText: "partition" }).last(),
+      );
       await workbench.page.locator(".codelens-decoration:visible a", { hasText: "Reset Draft" }).click();
       await workbench.editorText('"id": 0');
       const [unmoved] = await admin.fetchOffsets({ groupId: WAITING_GROUP, topics: [AVRO] });

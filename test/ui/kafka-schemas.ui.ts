@@ -60,7 +60,7 @@ describe("schema files in the workbench", () => {
 
   async function replaceText(containing: string, content: string): Promise<void> {
     const { page } = workbench;
-    await findLine(containing).click();
+    await workbench.clickEditor(findLine(containing));
     await page.evaluate(`navigator.clipboard.writeText(${JSON.stringify(content)})`);
     await page.keyboard.press("ControlOrMeta+A");
     await page.keyboard.press("ControlOrMeta+V");

@@ -231,7 +231,7 @@ describe("trees beside a running program, without Refresh", () => {
 
     await workbench.openDocument(view, ["prod", "db0", "motto"]);
     await workbench.editorText("first");
-    await workbench.page.locator(".editor-instance .view-line").first().click();
+    await workbench.clickEditor(workbench.page.locator(".editor-instance .view-line").first());
     await redis.set("motto", "second");
     await run("Refresh", "Refreshing: motto");
     await workbench.editorText("second");

@@ -48,7 +48,7 @@ describe("saving and deleting in the workbench", () => {
   });
 
   const rewrite = async (content: string) => {
-    await workbench.page.locator(".monaco-editor .view-lines").first().click();
+    await workbench.clickEditor();
     await workbench.page.keyboard.press("Control+A");
     await workbench.page.keyboard.press("Delete");
     await workbench.page.keyboard.insertText(content);

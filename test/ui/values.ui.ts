@@ -62,7 +62,7 @@ describe("formatted and decoded values in the workbench", () => {
   /** Replaces the last word of a line's last string. */
   async function retype(word: string, replacement: string): Promise<void> {
     const { keyboard } = workbench.page;
-    await workbench.page.locator(".editor-instance .view-line", { hasText: word }).click();
+    await workbench.clickEditor(workbench.page.locator(".editor-instance .view-line", { hasText: word }));
     await keyboard.press("End");
     if ((await workbench.editorText(word)).includes(`${word}",`)) await keyboard.press("ArrowLeft");
     await keyboard.press("ArrowLeft");
@@ -141,7 +141,7 @@ describe("formatted and decoded values in the workbench", () => {
 
   it("says that a decoded format cannot be written back", async () => {
     await open("packed", "packed text");
-    await workbench.page.locator(".editor-instance .view-lines").click();
+    await workbench.clickEditor(workbench.page.locator(".editor-instance .view-lines"));
     await workbench.page.keyboard.type("x");
     await workbench.page.locator(".monaco-editor-overlaymessage", { hasText: "cannot be written back" }).waitFor();
     await workbench.picture("values-decoded");
@@ -185,7 +185,7 @@ describe("formatted and decoded values in the workbench", () => {
     });
     await workbench.picture("values-following");
     const cursor = workbench.page.locator(".statusbar").getByText(/^Ln \d+, Col \d+/);
-    await workbench.page.locator(".view-line:visible", { hasText: "begun" }).click();
+    await workbench.clickEditor(workbench.page.locator(".view-line:visible", { hasText: "begun" }));
     const position = await eventually(
       "the clicked line",
       async () => `${await cursor.textContent()}`.trim(),

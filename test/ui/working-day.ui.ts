@@ -75,7 +75,7 @@ describe("a working day with the default settings", () => {
 
   async function send(key: string): Promise<void> {
     await selectEditor("test.kafka.json");
-    await workbench.page.locator(".editor-instance .view-line", { hasText: key }).click();
+    await workbench.clickEditor(workbench.page.locator(".editor-instance .view-line", { hasText: key }));
     await workbench.page.locator(".codelens-decoration a:visible").first().waitFor();
     await workbench.page.keyboard.press("ControlOrMeta+Enter");
   }

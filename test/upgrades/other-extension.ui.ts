@@ -54,7 +54,7 @@ describe("a value that another extension writes", () => {
   });
 
   it("rejects it while the editor has unsaved changes, because it could be an auto-save", async () => {
-    await workbench.page.locator(".monaco-editor .view-lines").first().click();
+    await workbench.clickEditor();
     await workbench.page.keyboard.insertText("?");
     await eventually(
       "unsaved changes",

@@ -130,6 +130,21 @@ export class WorkbenchPage {
     );
   }
 
+  /**
+   * Clicks into an editor, so that it gets the next keys. It first waits until the tree knows that it has lost the focus,
+   * since a refresh would otherwise take it back (see `QuickInput.focus`).
+   */
+  async clickEditor(target = this.page.locator(".monaco-editor .view-lines").first()): Promise<void> {
+    await eventually("the focus outside the sidebar", () =>
+      this.page.locator("body").evaluate(async (body) => {
+        body.querySelector(".sidebar :focus")?.blur();
+        await new Promise((resolve) => setTimeout(resolve));
+        return !body.querySelector(".sidebar :focus");
+      }),
+    );
+    await target.click();
+  }
+
   /** The title of the active tab; empty if none is open. */
   async activeTab(): Promise<string> {
     // Not its text: VS Code renders a file's extension as a separate element.

@@ -19,7 +19,7 @@ describe("text files of HDFS in the workbench", () => {
   let view: TreeView;
   const cat = (name: string) => dfsOf(hdfs, ["-cat", `/${TOP}/${name}`]);
   const append = async (typed: string) => {
-    await workbench.page.locator(".monaco-editor .view-lines").first().click();
+    await workbench.clickEditor();
     await workbench.page.keyboard.press("Control+End");
     await workbench.page.keyboard.type(typed);
   };
