@@ -73,9 +73,9 @@ describe("“Add Connection…” in the workbench", () => {
   });
 
   it("has “Stop Watching…” in the palette only while something is watched", async () => {
-    const { page, quickInput } = workbench;
+    const { quickInput } = workbench;
     const title = "Cluster Observer: Stop Watching…";
-    await page.keyboard.press("F1");
+    await workbench.openPalette();
     await quickInput.type(">Cluster Observer: St");
     await quickInput.says("Cluster Observer: Mark Current State");
     assert.ok(!(await quickInput.choices()).includes(title));

@@ -105,13 +105,13 @@ describe("a Lua file", () => {
   });
 
   it("has written no job, so the palette has no commands for jobs", async () => {
-    const { page, quickInput } = workbench;
+    const { quickInput } = workbench;
     await workbench.runCommand("Redis: Consumer Lag");
     await new LagPanel(workbench).frame
       .getByText(/^No .* was found/)
       .first()
       .waitFor();
-    await page.keyboard.press("F1");
+    await workbench.openPalette();
     await quickInput.type(">Redis: Re");
     await quickInput.says("Redis: Rename Key");
     assert.ok(!(await quickInput.choices()).includes("Redis: Retry Failed Jobs…"));

@@ -36,7 +36,7 @@ describe("data files as tables", () => {
   after(() => workbench?.close());
 
   const open = async (name: string) => {
-    await workbench.page.keyboard.press("Control+P");
+    await workbench.openFilePicker();
     await workbench.quickInput.type(name);
     await workbench.quickInput.pick(name);
     await eventually(

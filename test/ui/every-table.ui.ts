@@ -103,7 +103,7 @@ describe("every kind of table", () => {
     file: {
       ...ofRides(RIDES),
       async open() {
-        await workbench.page.keyboard.press("Control+P");
+        await workbench.openFilePicker();
         await workbench.quickInput.pick("rides.jsonl", "rides.jsonl");
       },
     },

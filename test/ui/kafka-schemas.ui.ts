@@ -107,7 +107,7 @@ describe("schema files in the workbench", () => {
 
   it("offers that in a records file too, which can then be produced", async () => {
     await workbench.runCommand("Notifications: Clear All Notifications");
-    await workbench.page.keyboard.press("ControlOrMeta+P");
+    await workbench.openFilePicker();
     await workbench.quickInput.pick("stops.kafka.json", "stops.kafka.json");
     await findLens("Select Connection…").click();
     await findLens("Register a Schema for depots…").waitFor();
@@ -122,14 +122,14 @@ describe("schema files in the workbench", () => {
   });
 
   it("asks for the type of values that fit several, and writes the answers into the file or draft", async () => {
-    const { quickInput, page } = workbench;
+    const { quickInput } = workbench;
     for (const name of ["Opened", "Closed"]) {
       const body = JSON.stringify({ schema: avsc(name, { id: "int" }) });
       const headers = { "content-type": "application/json" };
       await fetch(`${url}/subjects/${TICKETS}-${name}/versions`, { method: "POST", headers, body });
     }
     await workbench.runCommand("Notifications: Clear All Notifications");
-    await page.keyboard.press("ControlOrMeta+P");
+    await workbench.openFilePicker();
     await quickInput.pick("tickets.kafka.json", "tickets.kafka.json");
     await findLens("Produce All 3 Records…").click();
     await quickInput.asks("Line 4 fits several types. Your choice is written into its “format”.");
@@ -158,7 +158,7 @@ describe("schema files in the workbench", () => {
     const headers = { "content-type": "application/json" };
     await fetch(`${url}/config`, { method: "PUT", headers, body: '{"compatibility":"BACKWARD"}' });
     await workbench.runCommand("Notifications: Clear All Notifications");
-    await page.keyboard.press("ControlOrMeta+P");
+    await workbench.openFilePicker();
     await quickInput.pick("address.avsc", "address.avsc");
     await replaceText("shop.Address", avsc("shop.Address", { city: "string", zip: "int" }));
     await findLine("zip").click({ button: "right" });

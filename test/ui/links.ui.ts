@@ -38,7 +38,7 @@ describe("links in logs and terminals", () => {
   after(() => workbench?.close());
 
   const log = async () => {
-    await workbench.page.keyboard.press("Control+P");
+    await workbench.openFilePicker();
     await workbench.quickInput.type("app.log");
     await workbench.quickInput.pick("app.log");
   };

@@ -114,6 +114,7 @@ describe("the default sidebar", () => {
   });
 
   it("uploads a dropped file", async () => {
+    await workbench.leaveSidebar();
     await workbench.execute("workbench.action.quickOpen", "dropped.txt");
     await workbench.quickInput.pick("dropped.txt");
     await workbench.page.locator(".tab", { hasText: "dropped.txt" }).dragTo(await view.row("HDFS", TOP));
@@ -164,7 +165,8 @@ describe("the default sidebar", () => {
       ["Kafka: Show", "Kafka: Show Brokers", /Schemas|Connectors/],
       ["Cluster Observer: Clear", "Cluster Observer: Clear Filter", /Clear Mark/],
     ] as const) {
-      await workbench.execute("workbench.action.quickOpen", `>${typed}`);
+      await workbench.openPalette();
+      await workbench.quickInput.type(`>${typed}`);
       await workbench.quickInput.says(listed);
       assert.doesNotMatch(`${await workbench.quickInput.choices()}`, absent);
       await workbench.quickInput.cancel();

@@ -78,7 +78,7 @@ describe("the separate views of the sidebar", () => {
 
   it("leave the palette's Clear Filter and Refresh to a data file that has the focus", async () => {
     writeFileSync(join(WORKSPACE, "teas.csv"), "name,price\nsencha,4\nassam,3\n");
-    await workbench.page.keyboard.press("ControlOrMeta+P");
+    await workbench.openFilePicker();
     await workbench.quickInput.pick("teas.csv", "teas.csv");
     await workbench.editorText("sencha");
     await workbench.runCommand("Cluster Observer: Open as Table");
@@ -106,8 +106,8 @@ describe("the separate views of the sidebar", () => {
   });
 
   it("decide what the palette offers, in the words that people type", async () => {
-    const { page, quickInput } = workbench;
-    await page.keyboard.press("F1");
+    const { quickInput } = workbench;
+    await workbench.openPalette();
     for (const [typed, title] of Object.entries({
       lag: "Kafka: Consumer Lag",
       "redis search": "Redis: Search Keys",

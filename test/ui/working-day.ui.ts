@@ -126,7 +126,7 @@ describe("a working day with the default settings", () => {
     await rowSays("Kafka", /^not running/);
     await workbench.picture("day-not-running");
     // The Overview polls by itself, so the tree must do without it.
-    await workbench.page.keyboard.press("ControlOrMeta+P");
+    await workbench.openFilePicker();
     await workbench.quickInput.type("test.kafka.json");
     await workbench.quickInput.pick("test.kafka.json");
     await workbench.editorText("parcels");

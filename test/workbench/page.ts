@@ -131,10 +131,10 @@ export class WorkbenchPage {
   }
 
   /**
-   * Clicks into an editor, so that it gets the next keys. It first waits until the tree knows that it has lost the focus,
-   * since a refresh would otherwise take it back (see `QuickInput.focus`).
+   * Takes the focus from the sidebar, and waits until its tree knows that. A refresh could otherwise take the focus back
+   * from whatever gets it next (see `QuickInput.focus`).
    */
-  async clickEditor(target = this.page.locator(".monaco-editor .view-lines").first()): Promise<void> {
+  async leaveSidebar(): Promise<void> {
     await eventually("the focus outside the sidebar", () =>
       this.page.locator("body").evaluate(async (body) => {
         body.querySelector(".sidebar :focus")?.blur();
@@ -142,7 +142,24 @@ export class WorkbenchPage {
         return !body.querySelector(".sidebar :focus");
       }),
     );
+  }
+
+  /** Clicks into an editor, so that it gets the next keys. */
+  async clickEditor(target = this.page.locator(".monaco-editor .view-lines").first()): Promise<void> {
+    await this.leaveSidebar();
     await target.click();
+  }
+
+  /** Opens “Go to File”. */
+  async openFilePicker(): Promise<void> {
+    await this.leaveSidebar();
+    await this.page.keyboard.press("ControlOrMeta+P");
+  }
+
+  /** Opens the palette to read what it lists. */
+  async openPalette(): Promise<void> {
+    await this.leaveSidebar();
+    await this.page.keyboard.press("F1");
   }
 
   /** The title of the active tab; empty if none is open. */
