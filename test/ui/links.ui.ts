@@ -68,7 +68,7 @@ describe("links in logs and terminals", () => {
     );
     const open = async (url: string) => {
       // Unlike our boxes, this one of VS Code closes if a tree that had the focus takes it back after a repaint.
-      await workbench.execute("workbench.action.focusActiveEditorGroup");
+      await workbench.leaveSidebar();
       await workbench.runCommand("Developer: Open URL");
       await workbench.quickInput.answer(url);
       // VS Code asks first whether the extension may open it at all.

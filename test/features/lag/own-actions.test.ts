@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import type { GroupSample } from "../../../src/core/contract/lag";
 import type { Period } from "../../../src/core/contract/programs";
-import { systemClock } from "../../../src/core/deadline";
 import { type GroupEdit, OwnActionMarker } from "../../../src/features/lag/own-actions";
 import { findInGroups } from "../../../src/features/trouble/findings";
 import { RunLog } from "../../../src/observer/programs/run-log";
 import { rowTone } from "../../../src/vscode/panels/pages/monitors/lag-figures";
+import { ManualClock } from "../../support/manual-clock";
 import { EMPTY, MINUTE, OWNED, Scenario, SECOND } from "./scenario";
 
 describe("a verdict that the user has caused", () => {
@@ -95,8 +95,8 @@ describe("a verdict that the user has caused", () => {
     [15, "STOPPED error 1"],
   ] as const)
     it(`is ${expected} if a terminal reports its command ${seconds} seconds after the join`, async () => {
-      const log = new RunLog({ clock: { ...systemClock, now: () => scenario.now }, changed: () => {} });
       await consume();
+      const log = new RunLog({ clock: new ManualClock(scenario.now), changed: () => {} });
       const joinedAt = scenario.now - 20 * SECOND;
       log.addStop(joinedAt + seconds * SECOND);
       stoppedRuns.push(...log.listStopped());
