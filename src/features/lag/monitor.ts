@@ -285,7 +285,7 @@ export class LagMonitor extends Monitor<LagSnapshot> {
     const unread = listUnreadWrites(logs);
     if (!unread.length) return;
     await this.lookCloser(text("Records"), signal, async ({ partitions }, inner) => {
-      if (partitions) await readWrites(unread, partitions, inner);
+      if (partitions) await readWrites(unread, partitions, this.now, inner);
     });
   }
 

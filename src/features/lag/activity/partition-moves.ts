@@ -74,13 +74,16 @@ export class PartitionMoves {
     this.commitsSince = isWhole ? 0 : Math.min(this.commitsSince, first);
   }
 
-  learnWrites(from: bigint, to: bigint, { records, next }: Writes): void {
+  /** @param askedAt When the records were requested, which is after the last sample has ended. */
+  learnWrites(from: bigint, to: bigint, { records, next }: Writes, askedAt: number): void {
     const seen = this.writes.filter((move) => move.to > from);
+    // A sample has the time of its start. On a slow link, its end offsets include records that came seconds later.
+    const sampleMs = askedAt - this.sampledAt;
     // A producer may give its records any time. Samples tell when they really came.
     const contradicts = ({ offset, at }: Writes["records"][number]) => {
       const { after = 0, until = this.sampledAt } =
         seen.find((move) => offset >= (move.from ?? 0n) && offset < move.to) ?? {};
-      return !(at > 0 && at >= after - MAX_SKEW_MS && at <= until + MAX_SKEW_MS);
+      return !(at > 0 && at >= after - MAX_SKEW_MS && at <= until + sampleMs + MAX_SKEW_MS);
     };
     const isCovered = next >= to && seen.every((move) => (move.from ?? 0n) >= from);
     if (records.some(contradicts) || (seen.length > 0 && !isCovered)) return;

@@ -27,24 +27,30 @@ function selectOfGroup({ partitions }: ActivityLog): readonly PartitionMoves[] {
 export async function readWrites(
   [first, ...others]: readonly PartitionMoves[],
   source: PartitionSource,
+  now: number,
   signal: AbortSignal,
 ): Promise<void> {
   if (!first) return;
-  const bytes = await readPartition(first, source, signal);
+  const bytes = await readPartition(first, source, now, signal);
   const affordable = Math.max(0, Math.floor(MAX_BYTES / bytes) - 1);
   for (const moves of others.slice(affordable)) moves.readUntil = moves.sample.end;
-  await Promise.all(others.slice(0, affordable).map((moves) => readPartition(moves, source, signal)));
+  await Promise.all(others.slice(0, affordable).map((moves) => readPartition(moves, source, now, signal)));
 }
 
 /** Returns the bytes that it has fetched. */
-async function readPartition(moves: PartitionMoves, source: PartitionSource, signal: AbortSignal): Promise<number> {
+async function readPartition(
+  moves: PartitionMoves,
+  source: PartitionSource,
+  now: number,
+  signal: AbortSignal,
+): Promise<number> {
   const { unread } = moves;
   const { topic, partition } = moves.sample;
   if (!unread) return 0;
   moves.readUntil = unread.to;
   try {
     const writes = await source.readWrites({ topic, partition, offset: unread.from }, unread.to, signal);
-    moves.learnWrites(unread.from, unread.to, writes);
+    moves.learnWrites(unread.from, unread.to, writes, now);
     return writes.bytes;
   } catch (error) {
     // A broker logs each denied request.

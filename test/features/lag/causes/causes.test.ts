@@ -217,21 +217,31 @@ describe("other causes", () => {
     assert.equal(await explain(script, 60), "none");
   });
 
+  /** @param skew the seconds by which the producer's clock is ahead */
+  const neverCommitting = (perSecond: number, skew = 0): Script => ({
+    partitions: [(second) => [0, Math.floor(second * perSecond)]],
+    row: () => ({ committed: undefined, lag: undefined }),
+    source: {
+      async readWrites({ offset: from }, end) {
+        const offsets = Array.from({ length: Number(end - from) }, (_, index) => from + BigInt(index));
+        const records = offsets.map((offset) => ({ offset, at: toTime(Number(offset) / perSecond + skew) }));
+        return { records, next: end, bytes: 80 };
+      },
+    },
+  });
+
   for (const perSecond of [0.1, 1, 3, 100])
     it(`remark on members without a commit at the first look, with ${perSecond} records a second`, async () => {
-      const script: Script = {
-        partitions: [(second) => [0, Math.floor(second * perSecond)]],
-        row: () => ({ committed: undefined, lag: undefined }),
-        source: {
-          async readWrites({ offset: from }, end) {
-            const offsets = Array.from({ length: Number(end - from) }, (_, index) => from + BigInt(index));
-            const records = offsets.map((offset) => ({ offset, at: toTime(Number(offset) / perSecond) }));
-            return { records, next: end, bytes: 80 };
-          },
-        },
-      };
-      assert.match(await explain(script, 600), /^never-commits: /);
+      assert.match(await explain(neverCommitting(perSecond), 600), /^never-commits: /);
     });
+
+  it("remark on members without a commit if records are written during a slow sample", async () => {
+    assert.match(await explain({ ...neverCommitting(3), sampleDelay: 6 }, 600), /^never-commits: /);
+  });
+
+  it("do not rely on timestamps that lie after the end of a slow sample", async () => {
+    assert.equal(await explain({ ...neverCommitting(3, 5), sampleDelay: 6 }, 600), "none");
+  });
 
   it("leave the verdict as it is if their evidence cannot be read", async () => {
     const source = { findTransaction: () => Promise.reject(new Error("Denied")) };

@@ -42,6 +42,8 @@ export interface Script {
   readonly isDenied?: boolean;
   readonly isProduction?: boolean;
   readonly memory?: LagMemory;
+  /** The seconds between the start of a sample and the reading of its offsets, as on a slow link. */
+  readonly sampleDelay?: number;
 }
 
 export const toTime = (second: number) => START + second * SECOND;
@@ -98,7 +100,9 @@ export class World implements LagSource {
   }
 
   async sample() {
-    const { partitions, more, openAt } = this.script;
+    const { partitions, more, openAt, sampleDelay = 0 } = this.script;
+    const takenAt = this.clock.now();
+    this.clock.jump(sampleDelay * SECOND);
     const second = toSecond(this.clock.now());
     const ids = this.membersAt(second);
     const rows = partitions.map((offsets, n) => ({
@@ -109,7 +113,7 @@ export class World implements LagSource {
     }));
     const members = ids.map((id, n) => member(id, ...(n ? [] : range(rows.length))));
     return {
-      takenAt: this.clock.now(),
+      takenAt,
       groups: [group(rows, { ...(ids.length ? STABLE : EMPTY), members, ...more })],
       missing: [],
     };
