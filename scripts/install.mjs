@@ -7,7 +7,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { assembleKernels } from "./assemble.mjs";
 
 const top = join(dirname(fileURLToPath(import.meta.url)), "..");
-const OLDEST_NODE = "20.19";
+export const OLDEST_NODE = "20.19";
 
 /** Throws where this Node is too old or npm fails; the message is one line with the way out. */
 export async function install(progress = console.log, folder = top) {

@@ -1,6 +1,7 @@
 // Generates `contributes` and `activationEvents` of package.json, and the texts of fields in package.nls, from the systems
 // and features. `npm run manifest` writes; a test checks that nothing is left to write.
 
+import "../src/core/built-ins";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Edit } from "../src/core/contract/edit";

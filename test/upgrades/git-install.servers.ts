@@ -15,6 +15,7 @@ import { REPOSITORY } from "../../dev/servers/folders";
 import { freePort } from "../../dev/servers/process";
 import { servers } from "../../dev/servers/shared";
 import { commit } from "../../dev/shop/commit";
+import { OLDEST_NODE } from "../../scripts/install.mjs";
 import { fetchNode } from "../../scripts/setup/node.mjs";
 import { systems } from "../../src/systems/index";
 import { copyProject } from "../support/vsix";
@@ -22,8 +23,6 @@ import { Tools } from "../systems/kafka/tools";
 import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
 
 const TIMEOUT_MS = 900_000;
-/** The version that the README asks for. */
-const OLDEST_NODE = "20.19.0";
 const TOPIC = "git-install";
 
 const CONSUMER = `import type { ClusterObserverApi } from "cluster-observer";
@@ -49,7 +48,7 @@ describe("npm install of the git repository", () => {
   }
 
   before(async () => {
-    node = await fetchNode(OLDEST_NODE);
+    node = await fetchNode(`${OLDEST_NODE}.0`);
     work = mkdtempSync(join(tmpdir(), "cluster-observer-install-"));
     const source = join(work, "source");
     copyProject(source);
