@@ -1,36 +1,24 @@
 // @needs nothing
 
 import assert from "node:assert/strict";
-import { exec } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { delimiter, dirname, join } from "node:path";
-import { promisify } from "node:util";
+import { join } from "node:path";
 import { REPOSITORY } from "../../dev/servers/folders";
-import { OLDEST_NODE } from "../../scripts/install.mjs";
-import { fetchNode } from "../../scripts/setup/node.mjs";
+import { OLDEST_VERSION, runOnOldestNode } from "../support/oldest-node";
 import { copyProject } from "../support/vsix";
 
 describe("a contributor's commands on the oldest Node", () => {
-  let node: string;
   let work: string;
 
-  /** Runs a command in the copy, and returns what it prints. It uses a shell, because npm is a batch file on Windows. */
-  async function run(command: string): Promise<string> {
-    const env = { ...process.env, PATH: dirname(node) + delimiter + process.env.PATH };
-    const { stdout } = await promisify(exec)(command, { cwd: work, env }).catch(({ message, stdout }) =>
-      assert.fail(message + stdout),
-    );
-    return stdout;
-  }
+  const run = async (command: string) => (await runOnOldestNode(work, command)).stdout;
 
   before(async () => {
-    node = await fetchNode(`${OLDEST_NODE}.0`);
     work = mkdtempSync(join(tmpdir(), "cluster-observer-oldest-"));
     copyProject(work);
     cpSync(join(REPOSITORY, ".mocharc.json"), join(work, ".mocharc.json"));
     symlinkSync(join(REPOSITORY, "node_modules"), join(work, "node_modules"), "junction");
-    assert.equal((await run("node --version")).trim(), `v${OLDEST_NODE}.0`);
+    assert.equal((await run("node --version")).trim(), `v${OLDEST_VERSION}`);
   });
 
   after(() => rmSync(work, { recursive: true, force: true }));

@@ -1,12 +1,10 @@
 // @needs git own:redis kafka openssl
 
 import assert from "node:assert/strict";
-import { exec } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { delimiter, dirname, join } from "node:path";
+import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { promisify } from "node:util";
 import { zstdCompressSync } from "node:zlib";
 import { Client } from "@modelcontextprotocol/client";
 import { StdioClientTransport } from "@modelcontextprotocol/client/stdio";
@@ -15,9 +13,8 @@ import { REPOSITORY } from "../../dev/servers/folders";
 import { freePort } from "../../dev/servers/process";
 import { servers } from "../../dev/servers/shared";
 import { commit } from "../../dev/shop/commit";
-import { OLDEST_NODE } from "../../scripts/install.mjs";
-import { fetchNode } from "../../scripts/setup/node.mjs";
 import { systems } from "../../src/systems/index";
+import { fetchOldestNode, OLDEST_VERSION, runOnOldestNode as run } from "../support/oldest-node";
 import { copyProject } from "../support/vsix";
 import { Tools } from "../systems/kafka/tools";
 import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
@@ -35,20 +32,10 @@ export const wrong = (api: ClusterObserverApi) => api.list(1);
 `;
 
 describe("npm install of the git repository", () => {
-  let node: string;
   let work: string;
   let consumer: string;
 
-  /** Runs a command with the oldest Node. It uses a shell, because npm is a batch file on Windows. */
-  function run(cwd: string, command: string, variables = {}) {
-    const env = { ...process.env, ...variables, PATH: dirname(node) + delimiter + process.env.PATH };
-    return promisify(exec)(command, { cwd, env, timeout: TIMEOUT_MS }).catch(({ message, stdout }) =>
-      assert.fail(message + stdout),
-    );
-  }
-
   before(async () => {
-    node = await fetchNode(`${OLDEST_NODE}.0`);
     work = mkdtempSync(join(tmpdir(), "cluster-observer-install-"));
     const source = join(work, "source");
     copyProject(source);
@@ -93,7 +80,7 @@ describe("npm install of the git repository", () => {
     assert.equal((await run(consumer, "node globals.cjs")).stdout, "true\n");
   });
 
-  describe(`on Node ${OLDEST_NODE}`, () => {
+  describe(`on Node ${OLDEST_VERSION}`, () => {
     const tools = new Tools(servers().kafka);
     const program = "node_modules/cluster-observer/dist/cli.js";
     const call = async (line: string, variables = {}) =>
@@ -170,7 +157,7 @@ describe("npm install of the git repository", () => {
     it("serves an agent", async () => {
       const client = new Client({ name: "test", version: "1" });
       const args = [program, "mcp", "--profiles", "profiles.json"];
-      await client.connect(new StdioClientTransport({ command: node, args, cwd: consumer }));
+      await client.connect(new StdioClientTransport({ command: await fetchOldestNode(), args, cwd: consumer }));
       const request = { name: "lag", arguments: { address: "cluster://p/kafka", groups: [TOPIC] } };
       const { content } = await client.callTool(request, { timeout: TIMEOUT_MS }).finally(() => client.close());
       assert.match(JSON.stringify(content), /STOPPED/);
