@@ -747,6 +747,11 @@ export interface SearchOptions {
   readonly values?: boolean;
   /** The format of the values or files, written as in `DecodeOptions.as`. */
   readonly as?: string;
+  /**
+   * Runs the query as a job on the Spark server that the HDFS connection names. The address must be a table, and its
+   * rows are the items. Each call starts a job, also one with a cursor.
+   */
+  readonly engine?: "spark";
   /** The maximum number of hits. The default is 100. */
   readonly limit?: number;
   /** The cursor that the previous result returned. Keep all other options unchanged. */
@@ -779,6 +784,8 @@ export interface ApiCount extends ApiOrigin {
   readonly why?: string;
   /** Names a field that no scanned item has, and the most similar name that was seen. */
   readonly hint?: string;
+  /** It is set if Spark has computed the result. */
+  readonly engine?: "spark";
 }
 
 export interface ApiCountGroup {
@@ -1008,6 +1015,8 @@ export interface ApiSearch<Link = Uri> extends ApiOrigin {
   readonly searched: readonly ApiSearched[];
   /** What the server says about `query`, such as the number of matches and the index. The wording may change. */
   readonly plan?: string;
+  /** It is set if Spark has computed the result. */
+  readonly engine?: "spark";
   readonly complete: boolean;
   readonly coverage: ApiCoverage;
   /** Says why the result is incomplete, such as a broker that is down. It is absent if `limit` is the only reason. */
@@ -1037,7 +1046,10 @@ export interface ApiHit<Link = Uri> {
   readonly key?: unknown;
   readonly value?: unknown;
   readonly headers?: unknown;
-  /** The matching row with plain values and an index from 0. It needs `entries`, `values` or a local data file. */
+  /**
+   * The matching row with plain values and an index from 0. It needs `entries`, `values` or a local data file.
+   * Spark does not know a row's index, which is then -1.
+   */
   readonly row?: { readonly index: number; readonly cells: Readonly<Record<string, unknown>> };
 }
 

@@ -30,6 +30,7 @@ const isDefaultSearch = (search: unknown): boolean =>
 /** The profile of the local cluster, as written to the settings. */
 export function localProfile({ redis, kafka, hdfs, registry, neighbours = [] }: Partial<Servers>) {
   const connect = neighbours.find(({ system }) => system === "connect");
+  const spark = neighbours.find(({ system }) => system === "spark");
   const connections = [
     redis && { system: "redis", url: `redis://localhost:${redis.port}` },
     kafka && {
@@ -38,7 +39,7 @@ export function localProfile({ redis, kafka, hdfs, registry, neighbours = [] }: 
       ...(registry ? { registry: { url: registryUrl(registry.port) } } : {}),
       ...(connect ? { connect: { url: connect.url } } : {}),
     },
-    hdfs && { system: "hdfs", url: hdfs.url, user: "hadoop" },
+    hdfs && { system: "hdfs", url: hdfs.url, user: "hadoop", ...(spark && { spark: spark.url }) },
   ].filter((connection) => connection !== undefined);
   return {
     name: NAME,
@@ -47,7 +48,7 @@ export function localProfile({ redis, kafka, hdfs, registry, neighbours = [] }: 
     search: listSearchPlaces(connections.map(({ system }) => system)),
     // Before Redis 7.2, the first F5 would otherwise compare only names, and ask.
     marksReadValues: true,
-    connections: [...connections, ...neighbours.filter((other) => other !== connect).map(nested)],
+    connections: [...connections, ...neighbours.filter((other) => other !== connect && other !== spark).map(nested)],
   };
 }
 

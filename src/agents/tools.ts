@@ -66,7 +66,8 @@ export const TOOLS: readonly ToolDefinition[] = Object.keys(DESCRIPTIONS)
   .filter(isToolName)
   .map((name) => {
     // Agents cannot choose a format or send a query, since either could show masked fields.
-    const { as: _format, query: _query, ...input } = OPERATIONS[toolOperation(name)].input;
+    // Nor can they start a job on Spark, whose cluster others share.
+    const { as: _format, query: _query, engine: _engine, ...input } = OPERATIONS[toolOperation(name)].input;
     const options = Object.entries(input).map(([option, schema]) => [
       option,
       SHORT_SCHEMAS[option] ?? toJsonSchema(schema),

@@ -48,7 +48,12 @@ const CONDITIONS = {
   ...TRACE,
 };
 
-const QUERY = { ...CONDITIONS, entries: "the items are the entries of collections, or the rows of files", ...FORMAT };
+const QUERY = {
+  ...CONDITIONS,
+  entries: "the items are the entries of collections, or the rows of files",
+  ...FORMAT,
+  "engine spark": "run on the Spark of an HDFS connection; for a URL, on that in SPARK_REMOTE",
+};
 
 const TABLE = {
   list: {

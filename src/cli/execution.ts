@@ -194,8 +194,8 @@ export class Execution implements CommandContext {
       this.call(name, { ...more, resume: undefined, ...page, ...(!("cursor" in page) && first) });
     const pages = readPages(name, call, {
       limit,
-      // One call of a search lists all ranges that were read, which merged pages could not.
-      pageSize: name === "search" && format !== "jsonl" ? MAX_ROWS : PAGE_SIZE,
+      // One call of a search lists all ranges that were read, which merged pages could not. On Spark, each call is a job.
+      pageSize: name === "search" && (format !== "jsonl" || options.engine) ? MAX_ROWS : PAGE_SIZE,
       resumesPaused: options.resume === true || limit === Number.POSITIVE_INFINITY,
       onProgress: this.progress.update,
     });

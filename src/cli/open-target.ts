@@ -5,6 +5,7 @@ import { type Environment, nested, type Problem, profileId } from "../connection
 import { connectionAddress, formatAddress, parseAddress, SCHEME, splitUri } from "../core/address";
 import { isRecord } from "../core/collections/is-record";
 import type { FoundConnection } from "../core/contract/found-connection";
+import { splitSparkToken } from "../core/frameworks/spark-names";
 import { remembered } from "../core/secrets/known-secrets";
 import { createRenderer } from "../core/text";
 import { withLocalFiles } from "../observer/local-files/addresses";
@@ -63,7 +64,8 @@ export async function openTarget(invocation: Invocation, environment: Environmen
   const connection = mayConnect ? parseConnectionAddress(path, system) : undefined;
   if (connection) {
     checkSystem(invocation.command, connection.found.system);
-    return openConnection(path, connection, host, environment);
+    const found = invocation.options.engine ? addSpark(connection.found, environment) : connection.found;
+    return openConnection(path, { ...connection, found }, host, environment);
   }
   if (mayConnect && (isUrl || system !== undefined || /:.*@|pass|secret|token|key=| -\w/i.test(path))) {
     const examples = "redis://localhost/0, kafka://localhost:9092/orders or orders.parquet";
@@ -77,6 +79,19 @@ export async function openTarget(invocation: Invocation, environment: Environmen
     frontEnd: withLocalFiles(TEXT_ADDRESSES),
     link: path,
     warnings: observer.profiles.problems.map(formatProblem),
+  };
+}
+
+/** Gives an HDFS connection the Spark server that PySpark would use. */
+function addSpark(found: FoundConnection, { SPARK_REMOTE: remote }: Environment): FoundConnection {
+  if (found.system !== "hdfs" || !remote?.trim()) return found;
+  const { url, token } = splitSparkToken(remote);
+  const problem = findSystem(found.system)?.check?.({ ...found.values, spark: url });
+  if (problem?.field === "spark") throw new UsageError(`SPARK_REMOTE ${render(problem.why)}.`);
+  return {
+    ...found,
+    values: { ...found.values, spark: url },
+    secrets: { ...found.secrets, ...(token && { sparkToken: token }) },
   };
 }
 

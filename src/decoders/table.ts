@@ -114,6 +114,8 @@ export interface Table {
    * anew. Undefined if the filter reads no partition column.
    */
   narrow?(filter: PartitionFilter): Table | undefined;
+  /** Lists the files of a directory, or the first `limit` of them, for another engine to read. It opens none. */
+  listFiles?(signal: AbortSignal, limit?: number): Promise<TableFiles>;
   /** True once a view from `narrow` has left out a partition. */
   readonly isNarrowed?: boolean;
   /**
@@ -121,6 +123,33 @@ export interface Table {
    * whose deleted rows are left out.
    */
   toStoredIndex?(index: number): number;
+}
+
+export interface TableFile {
+  readonly path: string;
+  readonly size: number;
+  /** The time of its last change, in milliseconds since 1970, if it is known. */
+  readonly modified?: number;
+  /** The values of its partition, by their names. */
+  readonly keys: ReadonlyMap<string, Decoded>;
+}
+
+export interface TableFiles {
+  /** The files in the order of their rows. */
+  readonly files: readonly TableFile[];
+  /** True if the directory has further files, which are ruled out, skipped or not committed. */
+  readonly isSelection: boolean;
+  /** What the rows of these files lack, such as a folder that cannot be read. */
+  readonly gaps: readonly Gap[];
+  /** It is set if the directory is in a table whose metadata says which rows are current. */
+  readonly lake?: {
+    readonly format: "Delta Lake" | "Iceberg" | "Hudi";
+    /** The table's directory. It is absent if the metadata is not applied. */
+    readonly root?: string;
+    /** Delta Lake's version, and the name of Iceberg's metadata file. */
+    readonly version?: number;
+    readonly metadataFile?: string;
+  };
 }
 
 /** How conditions treat the rows of a table. */

@@ -18,6 +18,7 @@ import type { QueuePage } from "../core/contract/queues";
 import type { SchemaSource } from "../core/contract/schemas";
 import type { SearchRequest, SearchStep } from "../core/contract/search";
 import type { SentLog } from "../core/contract/sent";
+import type { SparkSource } from "../core/contract/spark";
 import type {
   Connection,
   LevelSignal,
@@ -163,6 +164,11 @@ export class Sessions {
   ): Promise<DocumentPart | undefined> {
     const session = await this.pool.run(address, signal, async (open) => open);
     return session.stream?.(address, range, take, signal);
+  }
+
+  /** What Spark needs to read a connection's files; undefined if it has none. Its calls have their own deadlines. */
+  spark(address: Address, signal: AbortSignal): Promise<SparkSource | undefined> {
+    return this.pool.run(address, signal, async (session) => session.spark);
   }
 
   /** The value inside a larger document, such as that of a Kafka record; undefined if the document has none. */

@@ -7,7 +7,7 @@ import type { Decoded } from "../core/values/decoded";
 import { formatValue } from "../core/values/format-value";
 import { isNotJsonRow } from "../core/values/not-json";
 import { findDecimalMark } from "../core/values/number-format";
-import type { PartitionFilter } from "../decoders/column-scan";
+import type { PartitionCells, PartitionFilter } from "../decoders/column-scan";
 import { findRowShape, type Row, type Table } from "../decoders/table";
 import { findFixedText } from "../features/search/cell-text";
 import { classifyColumnInput, explainUnknownColumn } from "../features/search/column-input";
@@ -94,34 +94,46 @@ export function textFilter(input: string, hint?: Text): RowFilter {
   return { kind: "text", hint, paths: [], text: fixed, filterBatch: compileBatchText(fixed, matches), test };
 }
 
+/** Compiles a condition whose fields are columns. It tests the items of `toCellsItem`. */
+export function compileColumnCondition(
+  compile: (resolve: (path: string) => Field) => Condition,
+  findColumn: (path: string) => ColumnPath | undefined,
+) {
+  const paths = new Map<readonly string[] | undefined, ColumnPath>();
+  // Columns go by their index, since Search gives `key`, `value` and `headers` a meaning of their own.
+  const columnField = (path: string): Field => {
+    const found = findColumn(path);
+    if (!found) return parseField("value.absent");
+    const field = parseField(`value.c${found.column}${found.rest}`);
+    paths.set(field.inValue?.path, found);
+    return { ...field, name: path };
+  };
+  const condition = compile(columnField);
+  return { condition, paths: [...paths.values()], findPath: ({ inValue }: Field) => paths.get(inValue?.path) };
+}
+
+/** The item of a row of which these cells are known, by the indexes of their columns. */
+export const toCellsItem = (cells: PartitionCells, shape: SearchedItem["shape"]): SearchedItem =>
+  toRowItem(new Map([...cells].map(([column, cell]) => [`c${column}`, cell])), shape, undefined);
+
 export function conditionFilter(
   table: Pick<Table, "format" | "decimal">,
   compile: (resolve: (path: string) => Field) => Condition,
   findColumn: (path: string) => ColumnPath | undefined,
 ): RowFilter {
   const shape = findRowShape(table);
-  const paths = new Map<readonly string[] | undefined, ColumnPath>();
-  const used = new Set<number>();
-  // Columns go by their index, since Search gives `key`, `value` and `headers` a meaning of their own.
-  const columnField = (path: string): Field => {
-    const found = findColumn(path);
-    if (!found) return parseField("value.absent");
-    used.add(found.column);
-    const field = parseField(`value.c${found.column}${found.rest}`);
-    paths.set(field.inValue?.path, found);
-    return { ...field, name: path };
-  };
-  const condition = compile(columnField);
+  const { condition, paths, findPath } = compileColumnCondition(compile, findColumn);
+  const used = new Set(paths.map(({ column }) => column));
   return {
     kind: "condition",
-    paths: [...paths.values()],
+    paths,
     used: condition.fields.map(({ name = "", asNumber }) => ({ name, asNumber })),
     explain: () => explainFields(condition.fields),
-    filterBatch: compileBatchCondition(condition, ({ inValue }) => paths.get(inValue?.path), findDecimalMark(shape)),
+    filterBatch: compileBatchCondition(condition, findPath, findDecimalMark(shape)),
     partitions: compilePartitionFilter(
       condition,
-      ({ inValue }) => paths.get(inValue?.path)?.column,
-      (cells) => toRowItem(new Map([...cells].map(([column, cell]) => [`c${column}`, cell])), shape, undefined),
+      (field) => findPath(field)?.column,
+      (cells) => toCellsItem(cells, shape),
     ),
     test(row, hasGaps) {
       const cells = new Map<string, Decoded>();

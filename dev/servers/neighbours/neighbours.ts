@@ -9,13 +9,14 @@ import { memcached } from "./memcached";
 import { mongodb } from "./mongodb";
 import { type Neighbour, type Place, stopIn } from "./neighbour";
 import { rabbitmq } from "./rabbitmq";
+import { spark } from "./spark";
 import { zookeeper } from "./zookeeper";
 
 /** The other systems. A new one is a file and a line here. */
 export const NEIGHBOURS: readonly Neighbour[] = [rabbitmq, memcached, mongodb, cassandra, zookeeper];
 
 /** What `--with` knows. */
-const CHOICES = [...NEIGHBOURS, connect];
+const CHOICES = [...NEIGHBOURS, connect, spark];
 
 /** The neighbours that an option names: `zookeeper,rabbitmq`, or `all`. Throws if there is none of this name. */
 export function chosenNeighbours(names: string): readonly Neighbour[] {

@@ -113,7 +113,7 @@ function listValueColumns<Row>(
 }
 
 export function printSearch(
-  { hits, complete, coverage, plan }: ApiSearch<string>,
+  { hits, complete, coverage, plan, engine }: ApiSearch<string>,
   terminal: Terminal,
   { query }: PrintOptions,
 ): void {
@@ -126,7 +126,7 @@ export function printSearch(
   const isTable = hits.length > 0 && hits.every(({ row, uri }) => row && uri === hits[0]?.uri);
   out.writeLines(isTable ? formatRowHits(hits, terminal) : formatHits(hits, terminal));
   const narrowed = plan ? "filtered by the server" : "without reading what cannot match";
-  const searched = coverage.isNarrowed ? narrowed : `${formatCount(coverage.read)} searched`;
+  const searched = engine ? "found by Spark" : coverage.isNarrowed ? narrowed : `${formatCount(coverage.read)} searched`;
   if (hits.length) printNote(`${formatAmount(hits.length, "match", "matches")}, ${searched}.`, terminal);
   else if (!complete) printNote(`No matches in the part that was read (${searched}).`, terminal);
   else
@@ -183,11 +183,9 @@ function formatRowHits(hits: readonly ApiHit<string>[], { out }: Terminal): read
     return { number: (row?.index ?? 0) + 1, values: names.map((name) => cells.get(name)) };
   });
   const columns = listValueColumns(names, rows, ({ values }) => values);
-  return formatTable(
-    [{ title: "#", cell: ({ number }) => `${number}`, style: () => "dim", kind: "number" }, ...columns],
-    rows,
-    out,
-  );
+  const numbers: Column<(typeof rows)[number]> = { title: "#", cell: ({ number }) => `${number}`, style: () => "dim", kind: "number" };
+  // Spark does not know the numbers of its rows.
+  return formatTable(rows.some(({ number }) => number > 0) ? [numbers, ...columns] : columns, rows, out);
 }
 
 export function printCount(result: ApiCount, terminal: Terminal, { by = [], measure }: PrintOptions): void {
@@ -228,4 +226,5 @@ export function printCount(result: ApiCount, terminal: Terminal, { by = [], meas
     const listed = groups.length < distinct ? ` ${formatCount(groups.length)} listed, by --limit and --min-count.` : "";
     printNote(`${formatCount(total)} in ${formatAmount(distinct, "group")}.${listed}`, terminal);
   }
+  if (result.engine) printNote("Counted by Spark.", terminal);
 }

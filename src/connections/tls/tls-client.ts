@@ -78,6 +78,7 @@ export class TlsClient {
         host: name,
         // SNI does not allow IP addresses.
         ...(isIP(name) === 0 && { servername: name }),
+        ...(tls.protocol && { ALPNProtocols: [tls.protocol] }),
         checkServerIdentity: (_, certificate) => checkName(name, tls, certificate),
       });
       // Node's own listener destroys the socket of an untrusted server, and its certificate with it.

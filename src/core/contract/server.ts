@@ -27,6 +27,8 @@ export interface TlsSettings {
   readonly serverName?: string;
   /** Further names that the certificate may have instead. They are not sent as SNI. */
   readonly otherNames?: readonly string[];
+  /** The protocol that is offered in the handshake, such as `h2`. */
+  readonly protocol?: string;
   readonly ca?: string;
   readonly cert?: string;
   readonly key?: string;

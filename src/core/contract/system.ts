@@ -28,6 +28,7 @@ import type { SearchSource } from "./search";
 import type { SentLog } from "./sent";
 import type { Dial, Server } from "./server";
 import type { ServerIds } from "./server-ids";
+import type { SparkSource } from "./spark";
 import type { ExportSource } from "./transfer";
 import type { SavedDocument, SavedEdit } from "./undo";
 import type { UsageSource } from "./usage";
@@ -311,6 +312,8 @@ export interface Session {
   readonly usage?: UsageSource;
   /** Lists and measures directories, in a system that has them. */
   readonly diskUsage?: DirectorySource;
+  /** Runs queries on the tables of a file system in a Spark server beside it. */
+  readonly spark?: SparkSource;
   /** Lists the entries of collections, in a system that has them. */
   readonly entries?: EntrySource;
   /** Reads a queue with all its tabs, which share their requests. A page repeats this, so it takes no message. */

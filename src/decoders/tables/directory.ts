@@ -8,10 +8,20 @@ import { count, joinSentences, type Text, text, time, verbatim } from "../../cor
 import { DecodeError } from "../budget";
 import type { Batch, PartitionFilter, ScanRequest } from "../column-scan";
 import { openTable } from "../open-table";
-import { type ByteSource, type Column, type Row, type Rows, rowPage, type Table, type TextOptions } from "../table";
+import {
+  type ByteSource,
+  type Column,
+  type Row,
+  type Rows,
+  rowPage,
+  type Table,
+  type TableFiles,
+  type TextOptions,
+} from "../table";
 import { FileRemarks } from "./directory/file-remarks";
 import { type Files, gapAt, skipReason } from "./directory/files";
 import { FilesAhead } from "./directory/files-ahead";
+import { listPlannedFiles } from "./directory/list-files";
 import { type Plan, planDirectory } from "./directory/plan";
 import { projectRows } from "./directory/project";
 import { projectRow, projectScan } from "./directory/project-batch";
@@ -114,6 +124,10 @@ class DirectoryTable implements Table {
     const view = new DirectoryTable(this.files, plan, this.as);
     view.model = this.model;
     return view;
+  }
+
+  listFiles(signal: AbortSignal, limit?: number): Promise<TableFiles> {
+    return listPlannedFiles(this.plan, signal, limit);
   }
 
   get isNarrowed(): boolean {

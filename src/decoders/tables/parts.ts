@@ -3,7 +3,7 @@ import type { Gap } from "../../core/contract/coverage";
 import { gap, mergeGaps } from "../../core/coverage";
 import { TimeSlice } from "../../core/deadline";
 import { count, joinSentences, type Text, text } from "../../core/text";
-import type { Decoded } from "../../core/values/decoded";
+import type { TableFile } from "../table";
 import {
   explainExclusion,
   explainUnfinishedJob,
@@ -19,12 +19,8 @@ import type { SinkLog } from "./lake/sink-log";
 import { FILE_SINK, formatAt } from "./lake/table-root";
 
 /** A file of a table, or a folder that was skipped. */
-export interface Part {
-  readonly path: string;
-  readonly size: number;
+export interface Part extends TableFile {
   readonly isDirectory?: boolean;
-  /** partition values by column name */
-  readonly keys: ReadonlyMap<string, Decoded>;
   /** True: a sink's log has committed `size` bytes, so a shorter file has lost rows. */
   readonly isCommitted?: boolean;
   /** Reads its deletion vector, given the number of rows that the file stores. */
@@ -132,7 +128,7 @@ export class Parts {
     if (warning) this.gaps = mergeGaps([...this.gaps, gap(warning)]);
     this.unfinishedJob ??= explainUnfinishedJob(entries, folder);
     for (const entry of entries.toSorted((a, b) => (a.name < b.name ? 1 : -1))) {
-      const { name, isDirectory, size } = entry;
+      const { name, isDirectory, size, modified } = entry;
       if (isAuxiliary(entry)) {
         if (this.ignored.size < MAX_EXAMPLES) this.ignored.add(name.replace(/.*\.crc$/, "*.crc"));
         continue;
@@ -140,6 +136,7 @@ export class Parts {
       const part = {
         path: joinPath(folder, name),
         size,
+        modified,
         isDirectory,
         keys: isDirectory ? enterFolder(keys, name) : keys,
       };

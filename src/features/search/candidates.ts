@@ -78,7 +78,7 @@ const listIdentifiers = (reading: string): readonly Uint8Array[] =>
   /^[\da-f]{24}$/.test(reading) ? [Buffer.from(reading, "hex")] : listWholeEncodings(reading).map(({ bytes }) => bytes);
 
 /** What `Number` skips around a number. */
-const SPACES =
+export const SPACES =
   "\t\n\v\f\r \xa0\u1680\u2000\u2001\u2002\u2003\u2004\u2005\u2006\u2007\u2008\u2009\u200a\u2028\u2029\u202f\u205f\u3000\ufeff";
 /** More leading digits would hardly narrow the range of an index any further. */
 const MAX_PREFIX_LENGTH = 12;

@@ -14,6 +14,8 @@ export interface TimeOperand {
   /** bounds of the values that it includes or equals, in milliseconds since 1970; a value without a zone counts as UTC */
   readonly from: number;
   readonly to: number;
+  /** Its digits after the milliseconds. */
+  readonly nanos: number;
   /** The whole milliseconds that it includes, for values with a zone and for those without. */
   readonly instants: Interval<number>;
   readonly localTimes: Interval<number>;
@@ -39,6 +41,7 @@ export function timeOperand(input: string, zone: TimeZone): TimeOperand | undefi
   return {
     from: Math.min(local, instant),
     to: Math.max(local, instant) + Math.max(precisionMs, lengthMs) + 1,
+    nanos,
     instants: { from: instant, to: instant + Math.max(0, lengthMs - 1) },
     localTimes: { from: local, to: local + Math.max(0, precisionMs - 1) },
     compare,
@@ -64,6 +67,7 @@ function clockOperand({ wallClock, nanos, precisionMs }: WrittenTime, zone: Time
   return {
     from: Math.min(wallClock, ...candidates),
     to: Math.max(wallClock, ...candidates) + precisionMs + 1,
+    nanos,
     instants: { from: Math.min(...candidates), to: Math.max(...candidates) + rest },
     localTimes: { from: wallClock, to: wallClock + rest },
     compare,

@@ -31,7 +31,8 @@ export function toCondition({ field, findIn, findInName, next, outline, findsIns
 export const equals: Comparison = (field, operand, zone) => toCondition(compileEquality(field, operand, zone));
 
 const EVERYWHERE = { from: 0, to: 0, below: true, above: true };
-const ALWAYS: Outline = { number: EVERYWHERE, time: EVERYWHERE, passesList: true };
+const BY_TYPE: Outline = { comparison: { kind: "type" }, passesList: true };
+const ALWAYS: Outline = { ...BY_TYPE, number: EVERYWHERE, time: EVERYWHERE };
 
 /** The comparison `!=`: the field exists, and none of its values is equal. */
 const differs: Comparison = (field, operand, zone) =>
@@ -47,7 +48,8 @@ const contains: Comparison = (field, operand) => {
   const forms = compileTextForms(operand.text, false, (wanted) => findAny([wanted.toLowerCase()]));
   const next = readings.length === 1 ? forms.next : undefined;
   const findIn = (value: Decoded) => findInValue(value, find, forms);
-  return toCondition({ field, findIn, findInName: forms.inName, next, findsInside: true });
+  const outline: Outline = { comparison: { kind: "contains", texts: listReadings(operand), matchCase: false } };
+  return toCondition({ field, findIn, findInName: forms.inName, next, outline, findsInside: true });
 };
 
 const ordered =
@@ -66,7 +68,7 @@ export const COMPARISONS: Readonly<Record<Operator, Comparison>> = {
 };
 
 /** The condition for a field without an operator: it exists, and is not null, false or empty. */
-export const exists = (field: Field): Condition => anyValue(field, isSet, undefined, { passesList: true });
+export const exists = (field: Field): Condition => anyValue(field, isSet, undefined, BY_TYPE);
 
 function isSet(wrapped: Decoded): boolean {
   const value = unwrap(wrapped);
@@ -81,5 +83,6 @@ export const hasType = (field: Field, type: ValueType): Condition =>
   type === "null"
     ? not(anyValue(field, (value) => value !== null, undefined, ALWAYS))
     : anyValue({ ...field, testedType: type }, (value) => typeOfContent(value) === type, undefined, {
+        ...BY_TYPE,
         passesList: false,
       });

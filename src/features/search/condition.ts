@@ -34,8 +34,11 @@ export interface ValueTest {
 export interface Outline {
   /** The results for numbers, and for text that is a plain decimal number. */
   readonly number?: Span;
-  /** The results for ISO 8601 times, in milliseconds since 1970. A time without a zone counts as UTC. */
-  readonly time?: Span;
+  /**
+   * The results for ISO 8601 times, in milliseconds since 1970. A time without a zone counts as UTC.
+   * `nanos` has the operand's digits after the milliseconds.
+   */
+  readonly time?: Span & { readonly nanos?: number };
   /** Whether null passes. Set if the test notes what it meets, and so must not be asked just to find that out. */
   readonly passesNull?: boolean;
   /** Whether a list passes by itself, apart from its items. Absent if that depends on the list. */
@@ -44,6 +47,12 @@ export interface Outline {
   readonly text?: string;
   /** The values that may pass or be undecided, for a server that filters. Without it, any value may. */
   readonly candidates?: Candidates;
+  /** What the test does, for an engine that must do the same. Equality has only its `candidates`. */
+  readonly comparison?:
+    | { readonly kind: "order"; readonly text: string }
+    | { readonly kind: "contains"; readonly texts: readonly string[]; readonly matchCase: boolean }
+    /** The result depends only on the value's type, and on whether it is null, false or empty. */
+    | { readonly kind: "type" };
 }
 
 /** The results below and above a range. Within it, the test decides. */

@@ -81,7 +81,7 @@ export function outlineOrder(
   const number = isNumber(wanted) ? Number(wanted) : Number.NaN;
   return {
     number: Number.isFinite(number) ? { from: number, to: number, ...sides } : undefined,
-    time: time && { from: time.from, to: time.to, ...sides },
+    time: time && { from: time.from, to: time.to, nanos: time.nanos, ...sides },
   };
 }
 

@@ -309,6 +309,7 @@ function compileFieldCondition(
     findIn: (value) => findInValue(value, find, forms),
     findInName: forms.inName,
     next: forms.next,
+    outline: { comparison: { kind: "contains", texts: [wanted], matchCase } },
     findsInside: true,
   };
 }

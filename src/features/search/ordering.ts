@@ -85,6 +85,7 @@ function outlineBound(bound: Bound, accepts: AcceptsOrder): Outline | undefined 
   return {
     ...outlineOrder(bound.text, bound.time, accepts),
     passesList: false,
+    comparison: { kind: "order", text: bound.argument ?? bound.operand.text },
     candidates: listOrderedCandidates(bound.text, bound.time, accepts(1)),
   };
 }

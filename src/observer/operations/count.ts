@@ -19,9 +19,11 @@ import { runQuery } from "./run-query";
 export async function count(call: Call, input: CountInput): Promise<ApiCount> {
   checkRangeOfRecord(call.observer, call.address, input);
   const endsAt = performance.now() + (call.frontEnd.maxSearchMs ?? Number.POSITIVE_INFINITY);
-  const result = await runQuery<ApiCount>(call, input, { hasRows: true, countMatches: ({ total }) => total }, (query) =>
-    countQuery(call, query, input, endsAt),
-  );
+  const result = input.engine
+    ? await (await import("./on-spark")).countOnSpark(call, input)
+    : await runQuery<ApiCount>(call, input, { hasRows: true, countMatches: ({ total }) => total }, (query) =>
+        countQuery(call, query, input, endsAt),
+      );
   const { takeGroups } = call.frontEnd;
   if (!takeGroups || !result.groups.length) return result;
   await takeGroups(result.groups);

@@ -47,6 +47,7 @@ const QUERY_INPUT = {
   allowTrace: v.optional(flag),
   entries: v.optional(flag),
   as: v.optional(string),
+  engine: v.optional(v.picklist(["spark"], '"spark"')),
 };
 
 export const COUNT_INPUT = {

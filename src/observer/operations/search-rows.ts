@@ -65,6 +65,18 @@ async function* continueSearch({ steps, stop }: OpenSearch, limit: number, signa
   }
 }
 
+/** @param hasValue True if the row is the hit's `value` too. */
+export function exportRow<Link>(
+  { frontEnd, address }: Call<Link>,
+  row: Decoded,
+  index: number,
+  hasValue = false,
+): ApiHit<Link> {
+  const cells = chooseExport(frontEnd)(row) as Readonly<Record<string, unknown>>;
+  const found = clip(formatValue(row, MAX_FOUND * 2), MAX_FOUND);
+  return { uri: frontEnd.toLink(address), found, row: { index, cells }, ...(hasValue && { value: cells }) };
+}
+
 /** Finds every matching row of a data file or directory. Undefined if the address is no table. */
 export async function searchRows<Link>(
   call: Call<Link>,
@@ -89,8 +101,6 @@ export async function searchRows<Link>(
   const open = earlier?.open ?? openSearch(table, query, searched, limit);
   // A call that repeats this cursor, even after a failure, needs steps of its own.
   if (earlier) earlier.open = undefined;
-  const uri = frontEnd.toLink(address);
-  const toPlain = chooseExport(frontEnd);
   const end = performance.now() + (frontEnd.maxSearchMs ?? Number.POSITIVE_INFINITY);
   const hits: ApiHit<Link>[] = [];
   let gaps = earlier?.gaps ?? [];
@@ -99,9 +109,7 @@ export async function searchRows<Link>(
   for await (const step of continueSearch(open, limit, signal)) {
     for (const { index, cells } of step.rows) {
       const named = toNamedRow(table, cells);
-      const plain = toPlain(named) as Readonly<Record<string, unknown>>;
-      const found = clip(formatValue(named, MAX_FOUND * 2), MAX_FOUND);
-      hits.push({ uri, found, row: { index, cells: plain }, ...(values && { value: plain }) });
+      hits.push(exportRow(call, named, index, values));
       if (mask && hasWithheldPart(named)) gaps = mergeGaps([...gaps, gap(PARTLY_WITHHELD)]);
     }
     ({ searched, total } = step);

@@ -44,6 +44,7 @@ const MAX_PRINTED_LINES = 5_000;
 
 /** Searches an address, or the default places of a profile one after the other. */
 export function search<Link>(call: Call<Link>, given: SearchInput): Promise<ApiSearch<Link>> {
+  if (given.engine) return import("./on-spark").then(({ searchOnSpark }) => searchOnSpark(call, given));
   const input = checkStatement(call, given);
   const wasPattern = input.cursor?.startsWith(PATTERN_MARK) ?? false;
   const cursor = wasPattern ? input.cursor?.slice(PATTERN_MARK.length) : input.cursor;

@@ -53,10 +53,16 @@ const edits = {
   ],
 };
 
-export const allowed: readonly AllowedRequests[] = [looking, downloads, edits];
+/** The calls of Spark Connect. `core/contract/spark.ts` has the plans that they can carry, which only read. */
+const SPARK_METHODS = ["AnalyzePlan", "Config", "ExecutePlan", "Interrupt", "ReleaseSession"] as const;
+export type SparkMethod = (typeof SPARK_METHODS)[number];
+const spark = { when: "to Spark, in a query that you run there", names: SPARK_METHODS };
+
+export const allowed: readonly AllowedRequests[] = [looking, downloads, edits, spark];
 
 /** The permits of a transport, which check each request before it reaches the socket. */
 export const allowLooking = allowOnly("HDFS", looking);
 export const allowDownloads = allowOnly("HDFS", looking, downloads);
 export const allowEdits = allowOnly("HDFS", looking, edits);
+export const allowSpark = allowOnly("Spark", spark);
 export type Permit = typeof allowLooking;

@@ -7,6 +7,7 @@ import { checkHostMap, formatHostPort } from "../kit/fields";
 import { isWebAddress, urlCompleter } from "../kit/web-address";
 import { endpointsIn, parseEndpoint } from "./client/endpoint";
 import { nameNodes } from "./client/servers";
+import { checkSparkField, findSparkAddress, formatTokenEndpoint, SPARK_EXAMPLE } from "./spark/address";
 
 export const connectionSchema: ConnectionSchema = {
   fields: [
@@ -79,6 +80,23 @@ export const connectionSchema: ConnectionSchema = {
       help: text("For a cluster with Kerberos: the token from “hadoop dtutil print” or GETDELEGATIONTOKEN."),
       advanced: true,
     },
+    {
+      name: "spark",
+      type: "text",
+      label: text("Spark Connect URL"),
+      help: text(
+        "A Spark server beside this HDFS, for large tables. It gets a job only when you choose “Run on Spark”.",
+      ),
+      placeholder: SPARK_EXAMPLE,
+      advanced: true,
+    },
+    {
+      name: "sparkToken",
+      type: "secret",
+      label: text("Spark token"),
+      help: text("The bearer token of Spark Connect, if the server or its gateway needs one."),
+      advanced: true,
+    },
     PASSWORD_COMMAND_FIELD,
     TOKEN_COMMAND_FIELD,
     ...TLS_FIELDS,
@@ -92,12 +110,15 @@ export const connectionSchema: ConnectionSchema = {
     return isWebAddress(endpoint) ? formatHostPort(endpoint) : String(url);
   },
 
+  secretEndpoint: (field, values) => (field === "sparkToken" ? formatTokenEndpoint(values) : undefined),
+
   check(values) {
     for (const { entry, endpoint } of endpointsIn(values))
       if (!isWebAddress(endpoint)) return { field: entry, why: endpoint };
     // `ca` is also valid beside http://, since DataNodes may still use TLS.
-    const tlsProblem = checkTls({ ...values, ca: "" }, /^\s*https:/i.test(String(values.url)), '"url": "https://…"');
+    const usesTls = /^\s*https:/i.test(String(values.url)) || findSparkAddress(values)?.usesTls === true;
+    const tlsProblem = checkTls({ ...values, ca: "" }, usesTls, '"url": "https://…"');
     // A DataNode may be mapped by its host alone, and then keeps its port.
-    return checkHostMap(values, "hostMap", 1) ?? tlsProblem;
+    return checkHostMap(values, "hostMap", 1) ?? checkSparkField(values) ?? tlsProblem;
   },
 };

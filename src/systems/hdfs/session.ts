@@ -27,6 +27,7 @@ import { readMetrics } from "./health/metrics";
 import { orStandby } from "./health/read/open";
 import { Servlets } from "./health/read/servlets";
 import { HdfsHealth } from "./health/source";
+import { hdfsSpark } from "./spark/source";
 import { hdfsExports, hdfsFileCopy } from "./transfer/source";
 import { Directory } from "./tree/directory";
 import { buildNode, describeCluster, describePath, describeRights } from "./tree/nodes";
@@ -73,6 +74,9 @@ export async function openSession(connection: Connection, context: SessionContex
     fileCopy: hdfsFileCopy(editOptions),
     changes: hdfsChanges(client, call),
     diskUsage: hdfsDiskUsage(client, lister, call),
+    spark: hdfsSpark(values, context, (signal) =>
+      servlets.setting({ kind: "profile", origin: namenodes.current }, "fs.defaultFS", signal).catch(orUnknown),
+    ),
     health: new HdfsHealth(servlets, endpoints, root(profile.id, name), context.noteIds),
     overview: { sample: (signal) => readMetrics(servlets, endpoints, reach, signal) },
     probe: hdfsProbe(readRevision, lister, directory),

@@ -55,6 +55,7 @@ export async function icebergSnapshot(request: SnapshotRequest): Promise<Snapsho
   const facts = [{ label: text("Metadata file"), value: verbatim(name) }];
   if (snapshot) facts.push({ label: text("Snapshot"), value: verbatim(String(member(snapshot, "snapshot-id"))) });
   const commit = {
+    metadataFile: name,
     operation: stringIn(member(snapshot, "summary"), "operation"),
     at: timeIn(snapshot, "timestamp-ms"),
   };

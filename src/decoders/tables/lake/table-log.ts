@@ -9,6 +9,8 @@ import { isBelow } from "../directory/paths";
 export interface TableCommit {
   /** The version of a Delta Lake table, or the batch of a streaming sink. */
   readonly version?: number;
+  /** The name of Iceberg's file that describes it. */
+  readonly metadataFile?: string;
   /** In the words of the format: `MERGE`, `append`. */
   readonly operation?: string;
   /** In milliseconds since 1970. */

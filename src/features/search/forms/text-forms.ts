@@ -35,6 +35,8 @@ const OLD_DATE_MARKS = ['$numberLong":"-', '$numberLong": "-'];
 export interface TextForms {
   /** finds bytes that occur in every plain text that contains the text, as it is or in another form */
   readonly next: SearchLiteral["next"] | undefined;
+  /** Patterns of which one occurs wherever `inText` finds the text in Base64, or in another notation. Escapes have none. */
+  listEncodings(): readonly Pattern[];
   inText(text: string): string | undefined;
   /** in bytes of no known format, apart from the text in them */
   inBytes(bytes: Uint8Array): string | undefined;
@@ -125,6 +127,11 @@ export function compileTextForms(
 
   return {
     next: pieces.includes("") ? undefined : compileOnFirstUse(listPatterns),
+    listEncodings: () => [
+      ...pieces.slice(1).map((piece) => toPattern(listCases(piece, matchCase))),
+      ...base64.map(({ pattern }) => pattern),
+      ...(mayBeDate ? OLD_DATE_MARKS.map((mark) => toPattern([mark])) : []),
+    ],
     inText,
     inBytes,
     asId,
