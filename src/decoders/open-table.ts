@@ -11,6 +11,7 @@ import {
   type TableFormatId,
 } from "./file-kind";
 import { type Compression, isCompression } from "./format-names";
+import { withReadAhead } from "./read-ahead/read-ahead";
 import { type ByteSource, bytesSource, type Table, type TextOptions } from "./table";
 import { type FindSharedText, findMissingLayout } from "./tables/text/shared-options";
 import { isTextFormat, parseStep } from "./text-options";
@@ -52,7 +53,7 @@ export async function openTable(
       import("./compression/stream"),
       import("./compression/paged-source"),
     ]);
-    const unpacked = pagedSource(decompressedSource(file, compression));
+    const unpacked = pagedSource(decompressedSource(withReadAhead(file, true), compression));
     const rest = named ? inner : as;
     return packedTable(compression, await openTable(unpacked, name.replace(/\.[^.]*$/, ""), signal, rest, options));
   }
@@ -62,7 +63,8 @@ export async function openTable(
   if (!format) throw new DecodeError(text("This is not a supported table format."), 0);
   const open = await LOAD[format.id]();
   const [encoding] = inner;
-  const source = format.fromEnd && file.size === Number.POSITIVE_INFINITY ? await whole(file, signal) : file;
+  const needsWhole = format.fromEnd && file.size === Number.POSITIVE_INFINITY;
+  const source = needsWhole ? await whole(file, signal) : withReadAhead(file, !format.fromEnd);
   return open(source, signal, { ...options, ...step?.options, ...(encoding && { encoding }) }, name);
 }
 
@@ -80,12 +82,17 @@ export async function openPartFile(
   return detected ? openTable(file, name, signal, as, { ...options, detected }) : alone;
 }
 
-const PARQUET_MAGIC = Buffer.from("PAR1");
+/** The first bytes of a format, and how far before the end of a file they are repeated. */
+const END_MARKS = [
+  { ending: ".parquet", magic: Buffer.from("PAR1"), behind: 0 },
+  { ending: ".orc", magic: Buffer.from("ORC"), behind: 1 },
+];
 
-/** A Parquet file ends as it begins. Its end is read anyway, so taking it for the head saves a request. */
+/** A Parquet or ORC file ends as it begins. Its end is read anyway, so taking it for the head saves a request. */
 async function readHead(file: ByteSource, name: string, signal: AbortSignal): Promise<Uint8Array> {
-  const end = file.tail?.subarray(-PARQUET_MAGIC.length);
-  return end && name.endsWith(".parquet") && PARQUET_MAGIC.equals(end) ? end : file.read(0, HEAD, signal);
+  const mark = END_MARKS.find(({ ending }) => name.endsWith(ending));
+  const end = mark && file.tail?.subarray(-mark.magic.length - mark.behind, file.tail.length - mark.behind);
+  return end && mark.magic.equals(end) ? end : file.read(0, HEAD, signal);
 }
 
 async function whole(file: ByteSource, signal: AbortSignal): Promise<ByteSource> {

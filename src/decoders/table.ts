@@ -6,11 +6,14 @@ import type { Decoded } from "../core/values/decoded";
 import type { DecimalMark } from "../core/values/number-format";
 import type { Batch, PartitionFilter, ScanRequest } from "./column-scan";
 import type { ColumnStatistics } from "./column-statistics";
+import type { Steps } from "./read-ahead/steps";
 
 /** Bytes that can be read at any offset, such as a file in HDFS, a local file or a buffer. */
 export interface ByteSource {
   /** The last bytes, if opening the file has fetched them. */
   readonly tail?: Uint8Array;
+  /** Set if each read is a request to a server, so that a scan gains by reading ahead. */
+  readonly remote?: RemoteFile;
   /** The size in bytes. It is infinite if only reading to the end would tell, as for a compressed file. */
   readonly size: number;
   /**
@@ -18,6 +21,14 @@ export interface ByteSource {
    * @param spare A buffer of at least `length` bytes, which the source may fill instead of allocating.
    */
   read(offset: number, length: number, signal: AbortSignal, spare?: Uint8Array): Promise<Uint8Array>;
+}
+
+/** What `read-ahead/` needs of a file on a server. */
+export interface RemoteFile {
+  /** The offset from which the bytes are already in memory. */
+  readonly tailOffset: number;
+  /** Reads a range in the background. */
+  read(offset: number, length: number, signal: AbortSignal): Promise<Uint8Array>;
 }
 
 export const bytesSource = (bytes: Uint8Array): ByteSource => ({
@@ -104,6 +115,8 @@ export interface Table {
   rows(first: number, limit: number, signal: AbortSignal, columns?: readonly number[]): Promise<Rows>;
   /** Reads some columns in batches, for work on the whole table. See `ScanRequest`. */
   scan?(request: ScanRequest, signal: AbortSignal): AsyncIterable<Batch>;
+  /** The ranges of its file that this scan would read. Only formats that store columns apart have this method. */
+  listScanSteps?(request: ScanRequest, signal: AbortSignal): Steps;
   /**
    * Reads whole rows by their ascending indexes, in one pass, for formats whose batches have no `row`. Like a scan, it
    * may stop early, and leave the next row to `rows`.

@@ -153,7 +153,8 @@ async function* findSorted<Cell>(
   const sorter = new BatchSorter(table, column, top, formatRow);
   let matched = 0;
   const paths = [...filter.paths, { column, rest: "" }];
-  for await (const batch of readBatches(table, buildRequest({ ...filter, paths }), signal)) {
+  const request = { ...buildRequest({ ...filter, paths }), readsToEnd: true };
+  for await (const batch of readBatches(table, request, signal)) {
     const selection = await selectRows(filter, batch, signal);
     matched += selection.rows.length;
     if (!batch.isRuledOut) await inSlices(sorter.add(batch, selection.rows), signal);

@@ -5,6 +5,7 @@ import { type Text, text } from "../core/text";
 import type { Decoded } from "../core/values/decoded";
 import { isNotJson } from "../core/values/not-json";
 import { type Batch, type LeafVector, readCell, type ScanRequest, type Vector } from "../decoders/column-scan";
+import { readingAhead } from "../decoders/read-ahead/read-ahead";
 import type { Row, Rows, Table } from "../decoders/table";
 import { projectRows } from "../decoders/tables/directory/project";
 import type { ColumnPath } from "./column-names";
@@ -24,6 +25,8 @@ export interface BatchRequest extends ScanRequest {
   readonly needsRows?: boolean;
   /** True if the caller reads some whole rows, with `pickRows` if their batch has no `row`. */
   readonly picks?: boolean;
+  /** True if the caller means to read all rows, so that a remote table is fetched ahead from the start. */
+  readonly readsToEnd?: boolean;
 }
 
 /** A path of names alone, without brackets or a space at its end. Longer names with dots are not looked for in a cell. */
@@ -48,8 +51,10 @@ export async function* readBatches(
   const slice = new TimeSlice();
   // A scan that fails at once may still have read a page, so it is tried less and less often.
   for (let { first } = request, pages = 1; ; pages *= 2) {
-    const scan = needsRows ? undefined : table.scan?.({ first, columns, paths, text, isTransient, partitions }, signal);
-    for await (const batch of scan ?? []) {
+    const scanned = { first, columns, paths, text, isTransient, partitions };
+    for await (const batch of needsRows
+      ? []
+      : readingAhead(signal, (inner) => table.scan?.(scanned, inner), request.readsToEnd)) {
       const { count, vectors, searched, gaps, isRuledOut } = batch;
       const isIntact = batch.isIntact ?? (gaps.length > 0 && isJson(table) ? () => true : undefined);
       // Decoding a page may have taken the whole slice.
@@ -148,7 +153,8 @@ export async function* pickRows(
 ): AsyncGenerator<Row> {
   const slice = new TimeSlice();
   for (let done = 0, pages = 1; done < indexes.length; pages *= 2) {
-    for await (const row of table.pick?.(indexes.slice(done), signal) ?? []) {
+    const left = indexes.slice(done);
+    for await (const row of readingAhead(signal, (inner) => table.pick?.(left, inner))) {
       yield row;
       done++;
       pages = 1;

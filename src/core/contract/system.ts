@@ -506,6 +506,8 @@ export interface Range {
   readonly decoded?: boolean;
   /** The `total` of an earlier result. A caller that reads many parts passes it to save the request for the size. */
   readonly total?: number;
+  /** True if the range is one of many that a long read fetches. Such reads must leave room for others. */
+  readonly isBackground?: boolean;
 }
 
 /**

@@ -8,6 +8,7 @@ import { count, joinSentences, type Text, text, time, verbatim } from "../../cor
 import { DecodeError } from "../budget";
 import type { Batch, PartitionFilter, ScanRequest } from "../column-scan";
 import { openTable } from "../open-table";
+import { findReadAhead } from "../read-ahead/read-ahead";
 import {
   type ByteSource,
   type Column,
@@ -22,9 +23,10 @@ import { FileRemarks } from "./directory/file-remarks";
 import { type Files, gapAt, skipReason } from "./directory/files";
 import { FilesAhead } from "./directory/files-ahead";
 import { listPlannedFiles } from "./directory/list-files";
+import { type FilePick, pickFromFiles } from "./directory/pick-files";
 import { type Plan, planDirectory } from "./directory/plan";
 import { projectRows } from "./directory/project";
-import { projectRow, projectScan } from "./directory/project-batch";
+import { projectRow, projectScan, toStoredRequest } from "./directory/project-batch";
 import { omitDeletedRows } from "./lake/live-rows";
 import { explainTruncation, type Part, Parts, skip } from "./parts";
 import { RowBudget } from "./row-budget";
@@ -87,7 +89,8 @@ class DirectoryTable implements Table {
     private readonly plan: Plan,
     private readonly as: readonly string[] | undefined,
   ) {
-    this.ahead = new FilesAhead(files, plan.parts, (part) => this.tables.has(part));
+    const open = (source: ByteSource, path: string, signal: AbortSignal) => openTable(source, path, signal, as);
+    this.ahead = new FilesAhead(files, plan.parts, (part) => this.tables.has(part), open);
   }
 
   get format(): readonly string[] {
@@ -213,6 +216,11 @@ class DirectoryTable implements Table {
     let { first } = request;
     // The numbers of later rows depend on this part, so it can only be passed over if its own rows are counted.
     const canPass = async (part: Part) => part.rows !== undefined && this.isRuledOut(part, request.partitions);
+    const advance = (index: number, table: Table, part: Part) => {
+      const stored = toStoredRequest(this.plan.layout.bind(table, part), { ...request, first: 0 });
+      return this.ahead.advance(index, canPass, { table, request: stored }, signal);
+    };
+    let needsHeadStart = findReadAhead(signal)?.readsToEnd;
     for (let { index, before } = this.findStart(first); ; index++) {
       const part = await parts.at(index, signal);
       if (!part) return;
@@ -227,10 +235,12 @@ class DirectoryTable implements Table {
         if (!table && !part.skipped) continue;
         if (!table?.scan || part.skipped) return;
         this.position = { index, before };
+        if (needsHeadStart) await advance(index, table, part);
+        needsHeadStart = false;
         const end = yield* this.scanUntilDamage(table, part, { ...request, first: first - before }, signal);
         if (end === undefined || part.rows === undefined || end < part.rows) return;
         first = before + end;
-        await this.ahead.advance(index, canPass, signal);
+        await advance(index, table, part);
       }
       before += part.rows;
     }
@@ -287,29 +297,32 @@ class DirectoryTable implements Table {
     }
   }
 
-  async *pick(indexes: readonly number[], signal: AbortSignal): AsyncGenerator<Row> {
-    const { parts, layout } = this.plan;
+  pick(indexes: readonly number[], signal: AbortSignal): AsyncIterable<Row> {
+    return pickFromFiles(this.listPicks(indexes, signal), signal);
+  }
+
+  private async *listPicks(indexes: readonly number[], signal: AbortSignal): AsyncGenerator<FilePick> {
     const start = (indexes[0] ?? 0) >= this.position.before ? this.position : START;
     for (let { index, before } = start, next = 0; next < indexes.length; index++) {
-      const part = await parts.at(index, signal);
+      const part = await this.plan.parts.at(index, signal);
       if (part?.rows === undefined) return;
       const own: number[] = [];
       for (; (indexes[next] as number) < before + part.rows; next++) own.push((indexes[next] as number) - before);
       before += part.rows;
-      if (own.length === 0) continue;
-      const table = await this.table(part, signal);
-      if (!table?.pick) return;
-      const sources = layout.bind(table, part);
-      let left = own.length;
-      try {
-        for await (const row of table.pick(own, signal)) {
-          yield projectRow(row, sources);
-          left--;
-        }
-      } catch (error) {
-        skipReason(error);
-      }
-      if (left > 0) return;
+      // A local file is listed without its size.
+      if (own.length > 0)
+        yield { rows: own.length, isRemote: part.size > 0, read: (inner) => this.pickPart(part, own, inner) };
+    }
+  }
+
+  private async *pickPart(part: Part, indexes: readonly number[], signal: AbortSignal): AsyncGenerator<Row> {
+    const table = await this.table(part, signal);
+    if (!table?.pick) return;
+    const sources = this.plan.layout.bind(table, part);
+    try {
+      for await (const row of table.pick(indexes, signal)) yield projectRow(row, sources);
+    } catch (error) {
+      skipReason(error);
     }
   }
 
@@ -397,7 +410,8 @@ class DirectoryTable implements Table {
     try {
       const open = ({ source, path }: OpenFile, options?: TextOptions) =>
         openTable(source, path, signal, this.as, options);
-      const alone = await (next ? openFirstPart(file, next, open) : open(file, this.model?.textOptions));
+      const prepared = await this.ahead.takeTable(file.source);
+      const alone = prepared ?? (await (next ? openFirstPart(file, next, open) : open(file, this.model?.textOptions)));
       const stored = this.plan.layout.adopt?.(alone) ?? alone;
       this.plan.layout.bind(stored, part);
       const deleted = await part.readDeleted?.(stored.total ?? 0, signal);

@@ -9,8 +9,10 @@ import { Budget, DecodeError, metadataTooLarge, withDecodeErrors } from "../budg
 import { cachedSource } from "../cached-source";
 import type { Batch, ScanRequest } from "../column-scan";
 import type { ColumnStatistics } from "../column-statistics";
+import type { Steps } from "../read-ahead/steps";
 import { Reader } from "../reader";
 import { type ByteSource, type Column, type Row, type Rows, rowPage, type Table } from "../table";
+import { inParallel } from "./in-parallel";
 import { parquetFields } from "./lake/stored-fields";
 import { type Dialect, detectDialect } from "./parquet/dialect";
 import { interpretField, typeName } from "./parquet/meaning";
@@ -139,6 +141,10 @@ class ParquetTable implements Table {
     return this.getScanner().scan(request, signal);
   }
 
+  listScanSteps(request: ScanRequest): Steps {
+    return this.getScanner().listSteps(request);
+  }
+
   pick(indexes: readonly number[], signal: AbortSignal): AsyncIterable<Row> {
     return this.getScanner().pick(indexes, signal);
   }
@@ -240,15 +246,4 @@ function fileFacts({
   if (writer) facts.push({ label: text("Written by"), value: verbatim(writer) });
   if (pairs?.length) facts.push({ label: text("Metadata"), value: verbatim(pairs.map(({ key }) => key).join(", ")) });
   return facts;
-}
-
-/** In the order of `items`, some of them at the same time. */
-async function inParallel<T, R>(items: readonly T[], workers: number, each: (item: T) => Promise<R>): Promise<R[]> {
-  const out: R[] = [];
-  const left = items.entries();
-  const work = async () => {
-    for (const [at, item] of left) out[at] = await each(item);
-  };
-  await Promise.all(Array.from({ length: workers }, work));
-  return out;
 }

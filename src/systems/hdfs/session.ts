@@ -18,6 +18,7 @@ import { joinPath, type Path } from "./client/path";
 import { dataNodes } from "./client/servers";
 import { Transport } from "./client/transport";
 import { hdfsDiskUsage } from "./disk-usage";
+import { BackgroundReads } from "./documents/background-reads";
 import { OpenedFiles, readDocument } from "./documents/document";
 import { FileStatuses } from "./documents/status";
 import { streamDocument } from "./documents/stream-file";
@@ -58,6 +59,7 @@ export async function openSession(connection: Connection, context: SessionContex
   const lister = new Lister(client);
   const directory = new Directory(lister);
   const opened = new OpenedFiles();
+  const background = new BackgroundReads();
   const call = (signal: AbortSignal) => startCall(context.timeout(), signal);
   const check = async (signal: AbortSignal) => describeCluster(client, call(signal));
   const forget = (path: Path) => directory.forget(path);
@@ -106,7 +108,8 @@ export async function openSession(connection: Connection, context: SessionContex
 
     async read(address, range, signal) {
       const path = requireTarget(address);
-      const documentPart = await readDocument(client, opened, path, address.part, range, call(signal));
+      const read = () => readDocument(client, opened, path, address.part, range, call(signal));
+      const documentPart = await (range.isBackground ? background.run(signal, read) : read());
       const isWhole = documentPart.begin === undefined && documentPart.next === undefined;
       const writable = isWhole && profile.access === "edit" && !path.includes(".snapshot");
       return { ...documentPart, ...(writable && { writable }), source: { name: joinPath(path), role: "value" } };

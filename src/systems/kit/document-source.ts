@@ -44,14 +44,21 @@ export async function openDocumentSource(
   const end = begin + tail.length;
   const size = tail.length < length ? end : await findEnd(end, probe);
   if (tail.length === size) return bytesSource(tail);
-  const read = rangeReader(readRange, listed, size);
+  const besideTail = (fetchRange: ReadRange): ByteSource["read"] => {
+    const read = rangeReader(fetchRange, listed, size);
+    return async (offset, wanted, inner) =>
+      offset >= begin && Math.min(offset + wanted, size) <= end
+        ? tail.subarray(offset - begin, offset - begin + wanted)
+        : read(offset, wanted, inner);
+  };
   return {
     size,
     ...(end === size && { tail }),
-    read: async (offset, wanted, inner) =>
-      offset >= begin && Math.min(offset + wanted, size) <= end
-        ? tail.subarray(offset - begin, offset - begin + wanted)
-        : read(offset, wanted, inner),
+    remote: {
+      tailOffset: end === size ? begin : size,
+      read: besideTail((range, inner) => readRange({ ...range, isBackground: true }, inner)),
+    },
+    read: besideTail(readRange),
   };
 }
 

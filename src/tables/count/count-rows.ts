@@ -55,6 +55,7 @@ export async function countRows(
     text: plan.filter.text,
     needsRows: plan.filter.needsRows || !plan.paths,
     isTransient: true,
+    readsToEnd: true,
   };
   let coverage = coverageOf(0);
   let reported = performance.now();

@@ -10,6 +10,7 @@ import { compare, type DistantConnection, type Stage, toApi, withObserver } from
 import { setUpHdfs } from "./hdfs";
 import { measureIdleSidebar } from "./idle-sidebar";
 import { setUpKafka } from "./kafka";
+import { compareEngines, QUESTIONS, setUpLargeTable } from "./large-table";
 import { setUpRedis } from "./redis";
 
 export async function run(options: BenchOptions): Promise<object> {
@@ -20,6 +21,7 @@ export async function run(options: BenchOptions): Promise<object> {
   const kafka = once(() => setUpKafka(stage));
   const redis = once(() => setUpRedis(stage));
   const hdfs = once(() => setUpHdfs(stage));
+  const table = once(async () => setUpLargeTable(stage, await hdfs()));
   try {
     const parts = await runParts(options, {
       newest: async () => compare(link, (await kafka()).newest),
@@ -28,6 +30,9 @@ export async function run(options: BenchOptions): Promise<object> {
       locks: async () => compare(link, (await redis()).locks),
       delete: async () => compare(link, (await redis()).deletion),
       files: async () => compare(link, (await hdfs()).files),
+      cities: async () => compareEngines(link, await table(), QUESTIONS.cities),
+      customer: async () => compareEngines(link, await table(), QUESTIONS.customer),
+      duplicates: async () => compareEngines(link, await table(), QUESTIONS.duplicates),
       async idle() {
         const connections = [await kafka(), await redis(), await hdfs()].map(({ connection }) => connection);
         return measureIdle(stage, connections, (await redis()).countCommands);

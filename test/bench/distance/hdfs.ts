@@ -17,9 +17,10 @@ export async function setUpHdfs({ link, folder, onClose }: Stage) {
   const [dir, httpPort] = [join(folder, "hdfs"), await freePort()];
   onClose(() => stopHdfs(dir));
   const server = await startHdfs({ libs: LIBS, dir, httpPort, rpcPort: await freePort() });
+  const storage = new Files(server);
   for (let file = 0; file < FILES; file++) {
     const lines = Array.from({ length: ROWS_PER_FILE }, (_, row) => `${JSON.stringify({ file, row, city: "Lyon" })}\n`);
-    await new Files(server).write(["orders", `part-${file}.jsonl`], Buffer.from(lines.join("")));
+    await storage.write(["orders", `part-${file}.jsonl`], Buffer.from(lines.join("")));
   }
   const url = `http://127.0.0.1:${await link.relay(httpPort)}`;
   const hostMap = await link.map([`localhost:${dataPort(server)}`]);
@@ -40,5 +41,5 @@ export async function setUpHdfs({ link, folder, onClose }: Stage) {
       assert.equal((await curl("--parallel", "--parallel-immediate", ...urls)).trim().split("\n").length, ROWS);
     },
   };
-  return { connection, files };
+  return { connection, storage, files };
 }

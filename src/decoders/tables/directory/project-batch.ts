@@ -22,6 +22,19 @@ export const projectRow = (row: Row, sources: readonly CellSource[]): Row =>
     return cell !== undefined && source.convert ? source.convert(cell) : cell;
   });
 
+/** Translates a scan of a directory's columns to the columns that one of its files stores. */
+export function toStoredRequest(sources: readonly CellSource[], request: ScanRequest): ScanRequest {
+  const listPaths = (column: number) => request.paths?.get(column) ?? WHOLE_CELL;
+  const paths = new Map<number, readonly string[]>();
+  for (const column of request.columns) {
+    const source = sources[column];
+    if (!source || "value" in source) continue;
+    const stored = listPaths(column).map((path) => (source.convert ? (source.findLeaf?.(path)?.path ?? "") : path));
+    paths.set(source.index, [...(paths.get(source.index) ?? []), ...stored]);
+  }
+  return { ...request, columns: [...paths.keys()], paths };
+}
+
 /**
  * Scans a file with the columns of its directory.
  * @param sources one for each column of the directory
@@ -33,14 +46,8 @@ export async function* projectScan(
   signal: AbortSignal,
 ): AsyncGenerator<Batch> {
   const listPaths = (column: number) => request.paths?.get(column) ?? WHOLE_CELL;
-  const paths = new Map<number, readonly string[]>();
-  for (const column of request.columns) {
-    const source = sources[column];
-    if (!source || "value" in source) continue;
-    const stored = listPaths(column).map((path) => (source.convert ? (source.findLeaf?.(path)?.path ?? "") : path));
-    paths.set(source.index, [...(paths.get(source.index) ?? []), ...stored]);
-  }
-  const indexes = [...paths.keys()];
+  const storedRequest = toStoredRequest(sources, request);
+  const indexes = storedRequest.columns;
   const projections = new Map<number, Projection>();
   const project = (column: number, count: number, stored: Vector | undefined): Vector => {
     const projection =
@@ -55,7 +62,7 @@ export async function* projectScan(
       return stored || "value" in source ? [{ ...project(column, count, stored), column }] : [];
     }),
   ];
-  for await (const batch of scanToEnd(file, { ...request, columns: indexes, paths }, signal)) {
+  for await (const batch of scanToEnd(file, storedRequest, signal)) {
     const { count, searched, gaps, isIntact } = batch;
     const vectors = request.columns.map((column) => {
       const source = sources[column];

@@ -67,7 +67,11 @@ export async function openOrc(source: ByteSource, signal: AbortSignal): Promise<
       return rowPage(rows, end, ...coverage.gaps, ...(only?.map((index) => masks[index]) ?? masks));
     },
     // Only `rows` reports masks.
-    ...(encrypted.length === 0 && { scan: file.scan.bind(file), pick: file.pick.bind(file) }),
+    ...(encrypted.length === 0 && {
+      scan: file.scan.bind(file),
+      listScanSteps: file.listSteps.bind(file),
+      pick: file.pick.bind(file),
+    }),
   };
 }
 

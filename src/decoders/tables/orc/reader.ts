@@ -1,11 +1,15 @@
 import { gap } from "../../../core/coverage";
 import { DecodeError } from "../../budget";
 import { type Batch, readCell, type ScanRequest, type Vector } from "../../column-scan";
+import { expectRanges } from "../../read-ahead/read-ahead";
+import { identifyScan, listDenseGroups, PICK } from "../../read-ahead/scan-ranges";
+import type { Steps } from "../../read-ahead/steps";
 import { type Row, type Rows, rowPage } from "../../table";
 import { RowBudget } from "../row-budget";
 import { type Selection, type StripeBatch, StripeCursor } from "./cursor";
 import { planScan } from "./scan";
 import type { OrcFile, StripeRange } from "./stripe";
+import { listStripeSteps } from "./stripe-steps";
 import { withInner } from "./types";
 
 /** A search continues its scan, and picks the matches in between. */
@@ -58,9 +62,20 @@ export class OrcReader {
     return rowPage(rows, from + rows.length >= this.total);
   }
 
+  listSteps(request: ScanRequest, signal: AbortSignal): Steps {
+    const ids = planScan(this.file.types, this.columns, request)?.selection.ids;
+    let end = 0;
+    const stripes = this.stripes.filter(({ rows }) => {
+      end += rows;
+      return rows > 0 && request.first < end;
+    });
+    return ids ? listStripeSteps(this.file, stripes, ids, signal) : [];
+  }
+
   async *scan(request: ScanRequest, signal: AbortSignal): AsyncGenerator<Batch> {
     const plan = planScan(this.file.types, this.columns, request);
     if (!plan) return;
+    expectRanges(this.file.source, identifyScan(request), (ahead) => this.listSteps(request, ahead), signal);
     let row = request.first;
     try {
       for await (const { batch, first, end } of this.read(plan.selection, () => row, this.total, signal)) {
@@ -76,8 +91,12 @@ export class OrcReader {
     const until = (indexes.at(-1) ?? -1) + 1;
     let done = 0;
     const next = () => indexes[done] ?? Number.POSITIVE_INFINITY;
+    const selection = this.selectWhole(this.columns);
+    const listSteps = (ahead: AbortSignal) =>
+      listStripeSteps(this.file, [...listDenseGroups(this.stripes, indexes)], selection.ids, ahead);
+    expectRanges(this.file.source, PICK, listSteps, signal);
     try {
-      for await (const { batch, first, end } of this.read(this.selectWhole(this.columns), next, until, signal))
+      for await (const { batch, first, end } of this.read(selection, next, until, signal))
         for (const readRow = bindRows(batch, this.columns); next() < end; done++) yield readRow(next() - first);
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;

@@ -1,14 +1,15 @@
 import { Budget, metadataTooLarge } from "../../budget";
+import { MAX_GAP_BYTES } from "../../read-ahead/file-plan";
 import type { Arrays } from "../../scratch";
 import type { ByteSource } from "../../table";
+import { inParallel } from "../in-parallel";
 import { Fields } from "./fields";
 import { ByteStream, type Decompress, MAX_FOOTER_BYTES, type StreamSource, unpackFooter } from "./streams";
 import type { OrcType } from "./types";
 
 /** The first request has at least so many bytes of each stream, and otherwise at most so many of all. */
 const [MIN_HEAD_BYTES, MAX_HEADS_BYTES] = [64 * 1024, 16 * 1024 * 1024];
-/** bytes between two streams that are read along, rather than asking twice */
-const MAX_GAP_BYTES = 64 * 1024;
+const MAX_PARALLEL_HEADS = 6;
 /** The dictionaries of a stripe stay in memory together. */
 const MAX_DICTIONARY_BYTES = 512 * 1024 * 1024;
 
@@ -94,7 +95,12 @@ interface StreamRange {
   readonly length: number;
 }
 
-function listStreams(footer: Fields, begin: number, size: number, wanted: ReadonlySet<number>): readonly StreamRange[] {
+export function listStreams(
+  footer: Fields,
+  begin: number,
+  size: number,
+  wanted: ReadonlySet<number>,
+): readonly StreamRange[] {
   let end = Math.min(size, begin);
   return footer.messages(1).flatMap((stream) => {
     const [kind, column, offset] = [STREAMS[stream.number(1)], stream.number(2), end];
@@ -117,19 +123,23 @@ async function readHeads(
     ...stream,
     end: stream.offset + Math.min(stream.length, Math.max(MIN_HEAD_BYTES, Math.ceil(stream.length * part))),
   }));
-  const sources = new Map<string, StreamSource>();
+  const requests: { readonly begin: number; readonly last: number; readonly shared: readonly StreamRange[] }[] = [];
   for (let first = 0, next = 0; first < heads.length; first = next) {
     const begin = heads[first]?.offset ?? 0;
     let last = begin;
     while (next < heads.length && (heads[next]?.offset ?? 0) - last <= MAX_GAP_BYTES) last = heads[next++]?.end ?? last;
+    requests.push({ begin, last, shared: heads.slice(first, next) });
+  }
+  const sources = new Map<string, StreamSource>();
+  await inParallel(requests, MAX_PARALLEL_HEADS, async ({ begin, last, shared }) => {
     const bytes = await read(begin, last);
-    for (const { key, offset, length } of heads.slice(first, next))
+    for (const { key, offset, length } of shared)
       sources.set(key, {
         head: bytes.subarray(offset - begin, offset - begin + length),
         decompress,
         read: (from, more) => read(offset + from, offset + Math.min(length, from + more)),
         pause: () => call.pause(),
       });
-  }
+  });
   return sources;
 }

@@ -1,24 +1,16 @@
-import { type ColumnChunk as ChunkHead, type ColumnMetaData, readOffsetIndex } from "hyparquet";
-import { toDataView } from "../../../core/bytes";
+import type { ColumnChunk as ChunkHead, ColumnMetaData } from "hyparquet";
 import { text } from "../../../core/text";
 import type { Decoded } from "../../../core/values/decoded";
-import { asDecodeError, Budget, DecodeError, endsEarly, LimitError } from "../../budget";
-import { Reader } from "../../reader";
+import { asDecodeError, type Budget, DecodeError, endsEarly, LimitError } from "../../budget";
 import type { ByteSource } from "../../table";
 import { Dictionary, missingDictionary } from "./dictionary";
 import type { Stored } from "./encodings";
 import { interpretField } from "./meaning";
 import { splitSections } from "./page";
 import { type Entries, PageCursor } from "./page-cursor";
-import { MAX_HEADER_BYTES, type PageHead, PageSource } from "./page-source";
+import { type PageStart, readPageStarts } from "./page-index";
+import { type PageHead, PageSource } from "./page-source";
 import type { Field } from "./schema";
-import { skipStruct } from "./thrift";
-
-interface PageStart {
-  readonly offset: number;
-  /** rows that begin before the page */
-  readonly row: number;
-}
 
 /** The values of a column for some rows, as they were written: missing ones and lists are told by the levels. */
 export type Leaf = Entries<Decoded>;
@@ -188,20 +180,10 @@ export class ColumnChunk {
 
   /** Where the file says where its pages are, nobody needs to look at those before a row. */
   private async readIndex(signal: AbortSignal): Promise<boolean> {
-    const { offset_index_offset: offset, offset_index_length: length = 0 } = this.head;
-    if (!offset || length <= 0 || length > MAX_HEADER_BYTES) return false;
-    const bytes = await this.source.read(Number(offset), length, signal);
-    try {
-      skipStruct(new Reader(bytes, new Budget()));
-      const { page_locations: pages } = readOffsetIndex({ view: toDataView(bytes), offset: 0 });
-      const starts = pages.map((page) => ({ offset: Number(page.offset), row: Number(page.first_row_index) }));
-      if (starts.length === 0) return false;
-      this.pageStarts = starts;
-      this.indexed = true;
-    } catch {
-      // The pages themselves say it too.
-      return false;
-    }
+    const starts = await readPageStarts(this.source, this.head, signal);
+    if (starts.length === 0) return false;
+    this.pageStarts = starts;
+    this.indexed = true;
     return true;
   }
 }

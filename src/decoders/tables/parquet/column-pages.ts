@@ -14,6 +14,7 @@ import type { ByteSource } from "../../table";
 import { chunkRange } from "./chunk";
 import { missingDictionary } from "./dictionary";
 import { MAX_PAGE_BYTES, pageBudget, readHeader, type Sections, splitSections } from "./page";
+import { type PageStart, readPageStarts } from "./page-index";
 import { PageValues } from "./page-values";
 import type { Field } from "./schema";
 import { decompress } from "./unpack";
@@ -66,12 +67,14 @@ export interface Pages<Content> {
 
 /** Takes each entry for a row. Pages before a requested row stay compressed. */
 export class ColumnPages<Content> implements Pages<Content> {
+  private readonly chunk: ColumnChunk;
   private readonly meta: ColumnMetaData;
   private readonly end: number;
   /** the offset and the first row of the next page */
   private offset: number;
   private row = 0;
   private held: { readonly offset: number; readonly bytes: Uint8Array } = { offset: 0, bytes: new Uint8Array() };
+  private starts: readonly PageStart[] | undefined;
   private dictionaryHead: Head | undefined;
   private dictionary: PageValues | undefined;
   page: OpenPage<Content> | undefined;
@@ -82,6 +85,7 @@ export class ColumnPages<Content> implements Pages<Content> {
     chunk: ColumnChunk | undefined,
   ) {
     if (!chunk?.meta_data || chunk.crypto_metadata) throw new DecodeError(text("It is encrypted."));
+    this.chunk = chunk;
     this.meta = chunk.meta_data;
     const { start, end } = chunkRange(this.meta);
     if (!(start >= 0 && end > start)) throw new DecodeError(text("The data is corrupt."));
@@ -112,7 +116,19 @@ export class ColumnPages<Content> implements Pages<Content> {
       else if (row < this.row + count) this.page = await this.decode(head, signal);
       this.row += count;
       this.offset = head.body + size;
+      // Each header on the way would be a request to a server.
+      if (count > 0 && row >= this.row + 2 * count && this.reading.field.repetition === 0) await this.jump(row, signal);
     }
+  }
+
+  /** Goes to the page of a row, if the chunk has an index that agrees with the pages that were seen. */
+  private async jump(row: number, signal: AbortSignal): Promise<void> {
+    this.starts ??= await readPageStarts(this.source, this.chunk, signal);
+    if (!this.starts.some((start) => start.offset === this.offset && start.row === this.row)) return;
+    const target = this.starts.findLast((start) => start.row <= row);
+    if (!target || !(target.row > this.row && target.offset > this.offset && target.offset < this.end)) return;
+    this.offset = target.offset;
+    this.row = target.row;
   }
 
   private async decode(head: Head, signal: AbortSignal): Promise<OpenPage<Content>> {

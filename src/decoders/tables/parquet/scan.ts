@@ -2,10 +2,14 @@ import type { RowGroup } from "hyparquet";
 import type { Decoded } from "../../../core/values/decoded";
 import { DecodeError } from "../../budget";
 import { type Batch, type ScanRequest, type Vector, WHOLE_CELL } from "../../column-scan";
+import { expectRanges } from "../../read-ahead/read-ahead";
+import { identifyScan, listDenseGroups, PICK } from "../../read-ahead/scan-ranges";
+import type { Steps } from "../../read-ahead/steps";
 import { ENTRY_NAMES, findLeafText } from "../../struct-paths";
 import type { ByteSource, Row } from "../../table";
 import { mayShow, type ScalarKind } from "../../value-letters";
 import { zoneOffset } from "../calendar";
+import { listChunkSteps } from "./chunk-steps";
 import type { OpenPage, Pages } from "./column-pages";
 import { decodeVector, type LevelVector, openCells, type PageCells } from "./decode-page";
 import { GroupPages, slicePages } from "./group-pages";
@@ -77,16 +81,30 @@ export class ParquetScanner {
     );
   }
 
-  async *scan(request: ScanRequest, signal: AbortSignal): AsyncGenerator<Batch> {
-    const { first, columns, paths, text, isTransient = false } = request;
+  /** The columns of a scan, and the leaves that they need. Undefined if they cannot be scanned. */
+  private planScan({ columns, paths, text }: ScanRequest) {
     const { fields } = this;
-    if (!columns.every((column) => fields[column])) return;
+    if (!columns.every((column) => fields[column])) return undefined;
     const plans = columns.map((column) => planColumn(fields[column] as Field, paths?.get(column) ?? WHOLE_CELL));
     const searched =
       text === undefined ? undefined : fields.flatMap((field, column) => planSearch(field, column, text) ?? []);
     const all = [...plans, ...(searched ?? [])];
     const needed = [...new Set(all.flatMap(({ stored }) => stored))];
-    if (needed.length > MAX_COLUMNS || !all.every(({ field }) => isScannable(field))) return;
+    if (needed.length > MAX_COLUMNS || !all.every(({ field }) => isScannable(field))) return undefined;
+    return { plans, searched, needed };
+  }
+
+  listSteps(request: ScanRequest): Steps {
+    const leaves = this.planScan(request)?.needed.map((leaf) => leaf.first);
+    return leaves ? listChunkSteps(this.listGroups(request.first), leaves) : [];
+  }
+
+  async *scan(request: ScanRequest, signal: AbortSignal): AsyncGenerator<Batch> {
+    const { first, isTransient = false } = request;
+    const planned = this.planScan(request);
+    if (!planned) return;
+    const { plans, searched, needed } = planned;
+    expectRanges(this.source, identifyScan(request), () => this.listSteps(request), signal);
     const wanted = needed.map((field) => ({ field, decode: decodeVector, isTransient }));
     try {
       for (const { group, before, rows } of this.listGroups(first)) {
@@ -119,6 +137,7 @@ export class ParquetScanner {
   async *pick(indexes: readonly number[], signal: AbortSignal): AsyncGenerator<Row> {
     const { fields, flat } = this;
     if (fields.length > MAX_COLUMNS) return;
+    expectRanges(this.source, PICK, () => listChunkSteps(listDenseGroups(this.listGroups(0), indexes)), signal);
     let { pages, structs, nested } = this.picked;
     const readings =
       pages?.readings ??
