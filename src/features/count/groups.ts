@@ -80,6 +80,11 @@ export class Groups {
     return this.table.size;
   }
 
+  /** True once an item was left out for lack of room, so that the count can no longer be complete. */
+  get isOverLimit(): boolean {
+    return this.skipped.full > 0;
+  }
+
   private get hasRoom(): boolean {
     return this.table.bytes + this.kept.bytes + this.measures.bytes + this.times.bytes < MAX_BYTES;
   }

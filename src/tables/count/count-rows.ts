@@ -31,6 +31,10 @@ export const OUT_OF_TIME: Gap = gap(
   text("The count stopped at its time limit, so it covers only a part. Narrow the address or the range."),
 );
 
+export const OUT_OF_GROUPS: Gap = gap(
+  text("The count stopped at its limit of groups, so it covers only the rows that were read until then."),
+);
+
 const NO_PARTITION = text("No partition with rows matches the condition.");
 
 /** How long counted rows may wait before they reach the groups. */
@@ -63,13 +67,13 @@ export async function countRows(
     const { rows, undecided } = await selectRows(plan.filter, batch, signal);
     const skipped = listRowGaps([...undecided, ...(await plan.add(batch, rows, signal))]);
     coverage = { read: batch.first + batch.count, gaps: mergeGaps([...coverage.gaps, ...batch.gaps, ...skipped]) };
-    const isLate = !batch.last && performance.now() >= endsAt;
-    if (isLate) coverage = { ...coverage, gaps: [OUT_OF_TIME, ...coverage.gaps] };
-    if (!batch.last && !isLate && !(onProgress && performance.now() - reported > PROGRESS_MS)) continue;
+    const stop = batch.last ? undefined : findStop(counter, endsAt, coverage.read === table.total);
+    if (stop) coverage = { ...coverage, gaps: [stop, ...coverage.gaps] };
+    if (!batch.last && !stop && !(onProgress && performance.now() - reported > PROGRESS_MS)) continue;
     if (plan.flush) await inSlices(plan.flush(), signal);
     reported = performance.now();
     onProgress?.(coverage);
-    if (isLate) break;
+    if (stop) break;
   }
   const hint = joinHints([
     table.isNarrowed && coverage.read === 0 && isComplete(coverage) ? NO_PARTITION : undefined,
@@ -81,6 +85,12 @@ export async function countRows(
   if (hint) onHint?.(hint);
   const gaps = mergeGaps([...listNumberGaps(table, query, filter.used), ...coverage.gaps]);
   return { ...coverage, gaps, ...(table.isNarrowed && { isNarrowed: true }) };
+}
+
+/** Why a count stops before its last batch. */
+function findStop({ groups }: Counter, endsAt: number, isAtEnd: boolean): Gap | undefined {
+  if (groups.isOverLimit && !isAtEnd) return OUT_OF_GROUPS;
+  return performance.now() >= endsAt ? OUT_OF_TIME : undefined;
 }
 
 /**
