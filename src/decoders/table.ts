@@ -94,6 +94,8 @@ export interface Table {
   readonly textOptions?: TextOptions;
   /** The decimal mark of the numbers in delimited text. */
   readonly decimal?: DecimalMark;
+  /** True if the type `timestamp` of this ORC file is an instant, since Spark has written it. */
+  readonly hasInstants?: boolean;
   /** What was assumed, and what is odd in the rows that were read so far. */
   listRemarks?(): readonly TableRemark[];
   /** Returns the stored field of each column, in formats that can store field IDs. */
@@ -127,6 +129,8 @@ export interface Table {
    * anew. Undefined if the filter reads no partition column.
    */
   narrow?(filter: PartitionFilter): Table | undefined;
+  /** The size of a directory, extrapolated from the folders and files that have been read. Text files give no `rows`. */
+  estimateSize?(): { readonly bytes: number; readonly rows?: number };
   /** Lists the files of a directory, or the first `limit` of them, for another engine to read. It opens none. */
   listFiles?(signal: AbortSignal, limit?: number): Promise<TableFiles>;
   /** True once a view from `narrow` has left out a partition. */

@@ -33,7 +33,11 @@ export interface Answer {
 }
 
 /** Opens a table. `isRead` also finds the columns that only its later files have. */
-export async function openPlace(observer: Observer, address: Address, isRead = false): Promise<SparkPlace & { readonly table: Table }> {
+export async function openPlace(
+  observer: Observer,
+  address: Address,
+  isRead = false,
+): Promise<SparkPlace & { readonly table: Table }> {
   const { table } = await openTableAtAddress(address, observer, signal, {});
   if (isRead) for await (const _ of readBatches(table, { first: 0, columns: [] }, signal));
   return { sessions: observer, address, table };
@@ -49,10 +53,20 @@ const formatRow = (row: ReadonlyMap<string, Decoded>) =>
   decodedLine(new Map([...row].filter(([, value]) => value !== null).sort(([one], [other]) => (one < other ? -1 : 1))));
 
 /** The zeros at the end of a figure may differ. */
-export const byValue = (figure: string | undefined | null) => (figure ? (parseAmount(figure)?.normalized() ?? figure) : "");
+export const byValue = (figure: string | undefined | null) =>
+  figure ? (parseAmount(figure)?.normalized() ?? figure) : "";
 
 const describeGroups = ({ groups, total, distinct, matching }: GroupList, gaps: readonly Gap[]): Answer => ({
-  lines: groups.map(({ values, count, sum, min, max }) => [count, ...[sum, min, max].map(byValue), identifyGroup(values), decodedLine(values.map((value) => (typeof value === "string" ? value : "")))].join(" ")).sort(),
+  lines: groups
+    .map(({ values, count, sum, min, max }) =>
+      [
+        count,
+        ...[sum, min, max].map(byValue),
+        identifyGroup(values),
+        decodedLine(values.map((value) => (typeof value === "string" ? value : ""))),
+      ].join(" "),
+    )
+    .sort(),
   totals: [total, distinct, matching],
   ...describeGaps(gaps),
 });
@@ -72,14 +86,18 @@ export const askHere = (table: Table, question: SparkQuestion): Promise<Answer> 
 async function countHere(table: Table, { filter, by, measure, minCount, limit }: CountQuestion): Promise<Answer> {
   const counter = new Counter({ by, measure }, filter.conditions[0] ?? {});
   if (by.length === 0) counter.groups.add([], 0);
-  const { gaps } = await countRows(table, counter, signal, { filter: filter.cellPattern ? textFilter(filter.cellPattern) : undefined });
+  const { gaps } = await countRows(table, counter, signal, {
+    filter: filter.cellPattern ? textFilter(filter.cellPattern) : undefined,
+  });
   const list = await counter.groups.list(minCount, limit, signal);
   return describeGroups(list, [...gaps, ...list.gaps]);
 }
 
 async function findHere(table: Table, { filter, sort, offset, limit }: RowsQuestion): Promise<Answer> {
   const query = {
-    filter: filter.cellPattern ? textFilter(filter.cellPattern) : compileRowQuery(table, filter.conditions[0] ?? {}).filter,
+    filter: filter.cellPattern
+      ? textFilter(filter.cellPattern)
+      : compileRowQuery(table, filter.conditions[0] ?? {}).filter,
     limit: 1_000_000,
     formatCell: (cell: Decoded | undefined) => decodedLine(cell ?? null),
     sort: sort && { column: listColumnNames(table).indexOf(sort.column), descending: sort.descending },

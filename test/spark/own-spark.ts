@@ -4,12 +4,15 @@ import { execFile } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative, sep } from "node:path";
-import { promisify } from "node:util";
+import { inspect, promisify } from "node:util";
 import { type OwnNeighbour, startOwn } from "../../dev/servers/neighbours/neighbour";
 import { PYSPARK, type SparkOptions, startSpark } from "../../dev/servers/neighbours/spark";
 import { python } from "../../dev/servers/python";
 import type { HdfsServer } from "../../dev/servers/shared";
 import { type Address, parseAddress } from "../../src/core/address";
+import { getOrCreate } from "../../src/core/collections/group-by";
+import type { SparkSession } from "../../src/core/contract/spark";
+import type { Observer } from "../../src/observer/observer";
 import { createPlainObserver } from "../../src/observer/plain-host";
 import { Files } from "../systems/hdfs/files";
 
@@ -52,9 +55,37 @@ export async function writeRandomTables(hdfs: HdfsServer, sparkUrl: string, top:
 /** An observer with the profile `lake`. */
 export const observeLake = (hdfs: Pick<HdfsServer, "url">, fields: object, environment = {}) =>
   createPlainObserver({
-    profiles: [{ name: "lake", agents: true, connections: [{ system: "hdfs", url: hdfs.url, user: "hadoop", ...fields }] }],
+    profiles: [
+      { name: "lake", agents: true, connections: [{ system: "hdfs", url: hdfs.url, user: "hadoop", ...fields }] },
+    ],
     environment,
   });
 
-export const toLink = (...path: readonly string[]): string => `cluster://lake/hdfs/${path.map(encodeURIComponent).join("/")}`;
+export const toLink = (...path: readonly string[]): string =>
+  `cluster://lake/hdfs/${path.map(encodeURIComponent).join("/")}`;
 export const toAddress = (...path: readonly string[]): Address => parseAddress(toLink(...path)) as Address;
+
+const WHOLE = { depth: null, maxArrayLength: null, maxStringLength: null };
+
+/**
+ * An observer that keeps its first Spark session, with the listings and schemas that it has read. These take most of
+ * the time of a question about a small table.
+ */
+export function keepSparkSession(observer: Observer): Observer {
+  const answers = new Map<string, unknown>();
+  const once = <T>(key: unknown, ask: () => T) => getOrCreate(answers, inspect(key, WHOLE), ask) as T;
+  const { signal } = new AbortController();
+  const keep = (session: SparkSession): SparkSession => ({
+    name: session.name,
+    version: session.version,
+    readSchema: (plan) => once(["schema", plan], () => session.readSchema(plan, signal)),
+    run: (plan) => once(plan, () => session.run(plan, signal)),
+    useMachineZone: () => once("zone", () => session.useMachineZone(signal)),
+    close: async () => {},
+  });
+  const spark: Observer["spark"] = async (address) => {
+    const source = await observer.spark(address, signal);
+    return source && { ...source, open: (settings) => once("session", () => source.open(settings, signal).then(keep)) };
+  };
+  return Object.assign(Object.create(observer), { spark });
+}

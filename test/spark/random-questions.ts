@@ -4,11 +4,38 @@ import type { SearchQuery } from "../../src/core/contract/search";
 import type { SparkFilter, SparkQuestion } from "../../src/tables/spark/question";
 import type { Random } from "../support/random";
 
-const WORDS = ["Oslo", "oslo", '"Köln"', "北京", '""', "null", '"null"', '" Oslo"', '"😀"', '"100%"', "M", `"O'Hara \\"x\\""`];
+const WORDS = [
+  "Oslo",
+  "oslo",
+  '"Köln"',
+  "北京",
+  '""',
+  "null",
+  '"null"',
+  '" Oslo"',
+  '"😀"',
+  '"100%"',
+  "M",
+  `"O'Hara \\"x\\""`,
+];
 const CODES = ["7", '"7"', "007", "10", "0", "7.5", "seven", "true", "9007199254740993", "null"];
 const TIMES = [
-  ...["2026-03-29", "2026-03-08", "2026-10-25", "2026-06-02", '"2026-03-29 02:30"', '"2026-10-25 02:30"', '"2026-11-01 01:30"'],
-  ...["2026-03-28T12:00:00Z", "2026-10-24T10:00:00+02:00", "2026-03-07T03:00:00.12", "2026-10-31T01:00:00.000000001Z", "null"],
+  ...[
+    "2026-03-29",
+    "2026-03-08",
+    "2026-10-25",
+    "2026-06-02",
+    '"2026-03-29 02:30"',
+    '"2026-10-25 02:30"',
+    '"2026-11-01 01:30"',
+  ],
+  ...[
+    "2026-03-28T12:00:00Z",
+    "2026-10-24T10:00:00+02:00",
+    "2026-03-07T03:00:00.12",
+    "2026-10-31T01:00:00.000000001Z",
+    "null",
+  ],
 ];
 const NUMBERS = ["0", "3", "7.5", "-1", "300", "0.1", "0.5", "1e2", "null", '"3"'];
 
@@ -41,32 +68,80 @@ const OPERANDS: Readonly<Record<string, readonly string[]>> = {
   '"a.b `c`"': ["1", "null"],
 };
 const OPERATORS = ["=", "=", "=", "!=", "<", "<=", ">", ">=", "contains"];
-const SEARCHED = ["refund", "wants a refund", "OSLO", "köln", "100%", "a_b", "123", "345678", "03-29", "t02:30", "true", "age", "ull"];
+const SEARCHED = [
+  "refund",
+  "wants a refund",
+  "OSLO",
+  "köln",
+  "100%",
+  "a_b",
+  "123",
+  "345678",
+  "03-29",
+  "t02:30",
+  "true",
+  "age",
+  "ull",
+];
 const PATTERNS = [...SEARCHED, "o*o", "?yon", "2026-03-2*", "*.5", "30?"];
 const MEASURES = ["qty", "big", "price", "score", "ratio", "at", "day", "customer.age", "month"];
-const GROUPED = ["city", "code", "qty", "big", "price", "score", "ratio", "paid", "day", "at", "local", "nanos", "customer.name", "attrs.color", "month", "region", "a.b `c`"];
+const GROUPED = [
+  "city",
+  "code",
+  "qty",
+  "big",
+  "price",
+  "score",
+  "ratio",
+  "paid",
+  "day",
+  "at",
+  "local",
+  "nanos",
+  "customer.name",
+  "attrs.color",
+  "month",
+  "region",
+  "a.b `c`",
+];
 const ZONES = ["UTC", "Europe/Berlin", "America/New_York", "Asia/Kolkata"];
 
 export function createQuestion(random: Random, columns: readonly string[]): SparkQuestion {
   const known = (fields: readonly string[]) =>
-    fields.filter((field) => columns.includes(field.replaceAll('"', "")) || columns.includes(field.replace(/[.[].*/, "")));
+    fields.filter(
+      (field) => columns.includes(field.replaceAll('"', "")) || columns.includes(field.replace(/[.[].*/, "")),
+    );
   const comparison = (): string => {
     const field = random.pick(known(Object.keys(OPERANDS)));
     if (random.below(8) === 0) return `${field}${random.pick(["", " is null", " is number", " is text"])}`;
-    return `${field} ${random.pick(OPERATORS)} ${random.pick(OPERANDS[field] ?? [])}`;
+    const operand = random.pick(OPERANDS[field] ?? []);
+    // A time that a clock change skips or repeats has no order.
+    return `${field} ${random.pick(/ 0\d:30/.test(operand) ? ["=", "!="] : OPERATORS)} ${operand}`;
   };
   const expression = (depth: number): string => {
     const shape = depth === 0 ? 9 : random.below(7);
     if (shape === 0) return `not (${expression(depth - 1)})`;
-    return shape < 3 ? `(${expression(depth - 1)}) ${shape === 1 ? "and" : "or"} (${expression(depth - 1)})` : comparison();
+    return shape < 3
+      ? `(${expression(depth - 1)}) ${shape === 1 ? "and" : "or"} (${expression(depth - 1)})`
+      : comparison();
   };
   const query = (): SearchQuery => {
     const shape = random.below(10);
     if (shape === 0) return { text: random.pick(SEARCHED), matchCase: random.below(4) === 0 };
-    if (shape === 1) return { where: [random.pick([{ field: "code", equals: 7 }, { field: "code", equals: "7" }, { field: "city", contains: "slo" }])] };
+    if (shape === 1)
+      return {
+        where: [
+          random.pick([
+            { field: "code", equals: 7 },
+            { field: "code", equals: "7" },
+            { field: "city", contains: "slo" },
+          ]),
+        ],
+      };
     return shape === 2 ? {} : { expression: expression(2), timeZone: random.pick(ZONES) };
   };
-  const filter: SparkFilter = random.below(10) === 0 ? { conditions: [], cellPattern: random.pick(PATTERNS) } : { conditions: [query()] };
+  const filter: SparkFilter =
+    random.below(10) === 0 ? { conditions: [], cellPattern: random.pick(PATTERNS) } : { conditions: [query()] };
   const shape = random.below(5);
   if (shape < 2) {
     const by = Array.from({ length: random.pick([0, 1, 1, 1, 2]) }, () => random.pick(known(GROUPED)));

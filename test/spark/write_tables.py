@@ -107,7 +107,7 @@ pq.write_table(table.slice(0, 100).drop_columns(["note"]), path("grown [1]/a.par
 pq.write_table(table.slice(100, 100), path("grown [1]/b/b.parquet"), row_group_size=30)
 pq.write_table(table.slice(200).drop_columns(["city", "qty"]), path("grown [1]/b-c.parquet"))
 
-orc.write_table(table.drop_columns(["at", "local"]).append_column("local", column(pa.timestamp("ns"), mix(quiet_time))), path("arrow.orc"))
+orc.write_table(table.drop_columns(["at", "local", "a.b `c`"]).append_column("local", column(pa.timestamp("ns"), mix(quiet_time))), path("arrow.orc"))
 
 
 def plain(value):

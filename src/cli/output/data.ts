@@ -126,7 +126,11 @@ export function printSearch(
   const isTable = hits.length > 0 && hits.every(({ row, uri }) => row && uri === hits[0]?.uri);
   out.writeLines(isTable ? formatRowHits(hits, terminal) : formatHits(hits, terminal));
   const narrowed = plan ? "filtered by the server" : "without reading what cannot match";
-  const searched = engine ? "found by Spark" : coverage.isNarrowed ? narrowed : `${formatCount(coverage.read)} searched`;
+  const searched = engine
+    ? "found by Spark"
+    : coverage.isNarrowed
+      ? narrowed
+      : `${formatCount(coverage.read)} searched`;
   if (hits.length) printNote(`${formatAmount(hits.length, "match", "matches")}, ${searched}.`, terminal);
   else if (!complete) printNote(`No matches in the part that was read (${searched}).`, terminal);
   else
@@ -183,7 +187,12 @@ function formatRowHits(hits: readonly ApiHit<string>[], { out }: Terminal): read
     return { number: (row?.index ?? 0) + 1, values: names.map((name) => cells.get(name)) };
   });
   const columns = listValueColumns(names, rows, ({ values }) => values);
-  const numbers: Column<(typeof rows)[number]> = { title: "#", cell: ({ number }) => `${number}`, style: () => "dim", kind: "number" };
+  const numbers: Column<(typeof rows)[number]> = {
+    title: "#",
+    cell: ({ number }) => `${number}`,
+    style: () => "dim",
+    kind: "number",
+  };
   // Spark does not know the numbers of its rows.
   return formatTable(rows.some(({ number }) => number > 0) ? [numbers, ...columns] : columns, rows, out);
 }

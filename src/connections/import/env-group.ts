@@ -4,6 +4,7 @@ import type { Parsers, Properties } from "./context";
 import { withHdfsUser } from "./hdfs-user";
 import { BOOTSTRAP, kafkaConnection } from "./kafka-properties";
 import { KNOWN, type SystemId } from "./known-systems";
+import { withSparkRemote } from "./spark-remote";
 
 /** The variable with a server's address, and those that begin like it. */
 export interface Group {
@@ -81,7 +82,9 @@ export function fromGroup(parsers: Parsers, system: SystemId, group: Group): Fou
   const isSentinel = system === "redis" && group.prefix.endsWith("SENTINEL_");
   const read = system === "kafka" ? readKafka : isSentinel ? readSentinel : readServer;
   const found = read(parsers, reader, system);
-  return withDetails(withHdfsUser(found, group.variables), { ignored: reader.unused });
+  return withDetails(withSparkRemote(withHdfsUser(found, group.variables), group.variables), {
+    ignored: reader.unused,
+  });
 }
 
 function readServer(parsers: Parsers, reader: GroupReader, system: SystemId): FoundConnection {

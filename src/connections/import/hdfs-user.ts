@@ -1,9 +1,7 @@
 // Hadoop's clients take their user from a variable, so it is seldom in the file that has the NameNode's address.
 import type { FoundConnection } from "../../core/contract/found-connection";
 import { withDetails } from "./build-connection";
-import type { ImportContext, Properties } from "./context";
-import { loadDevelopmentVariables } from "./env-layers";
-import { CLIENT_VARIANTS, type Origin } from "./origin";
+import type { Properties } from "./context";
 
 /** Hadoop itself reads the first. `HDFS_NAMENODE_USER` and `HADOOP_PROXY_USER` do not name the client's login. */
 const NAMES = ["HADOOP", "HDFS", "WEBHDFS"].flatMap((prefix) =>
@@ -28,19 +26,4 @@ export function withHdfsUser(found: FoundConnection, ...sources: readonly Proper
   );
   // A variable of the user's, as in `$USER`, would keep the server out of the sidebar's offer.
   return withDetails(found, other || user?.includes("$") ? { ignored: NAMES.slice(0, 1) } : { values: { user } });
-}
-
-/** Gives a server of development the user that the application's .env files name. */
-export async function withProjectUser(
-  found: FoundConnection,
-  origin: Origin,
-  context: ImportContext,
-): Promise<FoundConnection> {
-  const { container, file, purpose, scope, variant } = origin;
-  const isOwn = container || file.endsWith(".xml") || CLIENT_VARIANTS.includes(variant);
-  if (!context.root || !lacksUser(found) || purpose !== "development" || !isOwn) return found;
-  let result = found;
-  for (const folder of new Set([scope, context.root]))
-    result = withHdfsUser(result, await loadDevelopmentVariables(folder, context));
-  return result;
 }

@@ -10,7 +10,8 @@ import { variablesIn } from "./references";
 
 const LOGIN_FIELDS = ["user", "password", "sasl", "authSource"];
 /** The fields that a join accounts for. A client with others, such as Sentinels or a key file, stays as it is. */
-const JOINED_FIELDS = [...LOGIN_FIELDS, "url", "brokers", "server", "servers", "ssl", "tls", "registry.url"];
+const JOINED_FIELDS = [...LOGIN_FIELDS, "url", "brokers", "server", "servers", "ssl", "tls", "registry.url", "spark"];
+const JOINED_SECRETS = ["password", "sparkToken"];
 const DATABASE_URL = /^((?:rediss?|mongodb):\/\/[^/?]+)\/?([^?]*)\??(.*)$/;
 
 /**
@@ -67,7 +68,7 @@ function findServers(
   const isPlain = Object.entries(client.values).every(
     ([name, value]) => LOGIN_FIELDS.includes(name) || (JOINED_FIELDS.includes(name) && !variablesIn(value).length),
   );
-  if (!first || !isPlain || Object.keys(client.secrets).some((name) => name !== "password")) return [];
+  if (!first || !isPlain || Object.keys(client.secrets).some((name) => !JOINED_SECRETS.includes(name))) return [];
   const findNamed = (host: string) =>
     containers.filter((one) => one.container?.names.includes(host.toLowerCase()) && belongsTo(origin, one));
   if (others.some(({ host }) => !findNamed(host).length)) return [];

@@ -13,12 +13,12 @@ import { type Unpublished, UnpublishedFailure } from "./compose/unpublished";
 import { type DefinedPort, type ImportContext, type Parsers, type Source, skipped } from "./context";
 import { importEnvFile } from "./env-file";
 import { importHadoop } from "./hadoop";
-import { withProjectUser } from "./hdfs-user";
 import { joinContainers } from "./join";
 import { BOOTSTRAP, importKafkaProperties } from "./kafka-properties";
 import { chooseMainStack } from "./main-stack";
 import { importJsonSettings, importYamlSettings } from "./nested-settings";
 import { identifyRealFile, isSpringFile, isTemplate, locate, type Origin, withStacks } from "./origin";
+import { withProjectVariables } from "./project-variables";
 import { readConfigFile } from "./read-file";
 import { importSpring } from "./spring/application";
 import { yamlDocuments } from "./spring/documents";
@@ -186,7 +186,7 @@ class Scan {
             const system = host.systems.find(({ id }) => id === found.system);
             if (system)
               this.candidates.push(
-                buildCandidate(await withProjectUser(found, origin, context), system, origin, host.env),
+                buildCandidate(await withProjectVariables(found, origin, context), system, origin, host.env),
               );
           }
         });

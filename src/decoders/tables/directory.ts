@@ -113,6 +113,10 @@ class DirectoryTable implements Table {
     return this.model?.decimal;
   }
 
+  get hasInstants() {
+    return this.model?.hasInstants;
+  }
+
   listRemarks(): readonly TableRemark[] {
     for (const [{ path }, table] of this.tables) this.remarks.collect(table, path);
     const { parts, layout } = this.plan;
@@ -127,6 +131,11 @@ class DirectoryTable implements Table {
     const view = new DirectoryTable(this.files, plan, this.as);
     view.model = this.model;
     return view;
+  }
+
+  estimateSize(): ReturnType<Parts["estimateSize"]> {
+    const { bytes, rows } = this.plan.parts.estimateSize();
+    return { bytes, rows: this.model?.schema ? rows : undefined };
   }
 
   listFiles(signal: AbortSignal, limit?: number): Promise<TableFiles> {

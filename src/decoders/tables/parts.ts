@@ -57,8 +57,8 @@ export class Parts {
   readonly ignored = new Set<string>();
   /** A remark on the first listed folder in which a job has not finished. */
   unfinishedJob: Text | undefined;
-  /** True once `isRuledOut` has left out a part. */
-  isNarrowed = false;
+  /** The number of parts that `isRuledOut` has left out. */
+  private ruledOut = 0;
   /** The listings that were begun early. One that fails gives undefined, and is repeated in its turn. */
   private readonly listings = new Map<Part, Promise<readonly FileEntry[] | undefined>>();
   /** The most entries with data that a subfolder has had. */
@@ -81,6 +81,10 @@ export class Parts {
     return copy;
   }
 
+  get isNarrowed(): boolean {
+    return this.ruledOut > 0;
+  }
+
   /** Whether one of the parts that are known so far passes a test. */
   some(test: (part: Part) => boolean): boolean {
     return this.found.some(test) || this.pending.some(test);
@@ -98,6 +102,24 @@ export class Parts {
     return this.found.reduce((sum, { rows = 0 }) => sum + rows, 0);
   }
 
+  /** Takes each folder that is not listed yet for as large as the listed ones at its depth, and each file for as dense. */
+  estimateSize(): { readonly bytes: number; readonly rows?: number } {
+    const files = [...this.found, ...this.pending].filter(({ isDirectory }) => !isDirectory);
+    const sum = (parts: readonly Part[], member: "size" | "rows") =>
+      parts.reduce((total, part) => total + (part[member] ?? 0), 0);
+    let bytes = sum(files, "size");
+    const unlisted = Map.groupBy(this.pending.filter(needsListing), ({ path }) => countLevels(path));
+    for (const [depth, folders] of [...unlisted].sort(([one], [other]) => other - one)) {
+      const listed = new Set(
+        files.filter(({ path }) => countLevels(path) > depth).map(({ path }) => path.split("/", depth).join("/")),
+      );
+      // Further folders may be ruled out as often as those so far.
+      bytes *= 1 + folders.length / Math.max(1, listed.size + this.ruledOut);
+    }
+    const counted = files.filter(({ rows, size }) => rows !== undefined && size > 0);
+    return { bytes, rows: counted.length > 0 ? (bytes * sum(counted, "rows")) / sum(counted, "size") : undefined };
+  }
+
   /** @param expected The number of files from `index` on that will probably be wanted. Their folders are listed together. */
   async at(index: number, signal: AbortSignal, expected = 1): Promise<Part | undefined> {
     const slice = this.isRuledOut && new TimeSlice();
@@ -112,7 +134,7 @@ export class Parts {
       if (this.pending.at(-1) !== next) continue;
       this.pending.pop();
       const others = this.pending.length;
-      if (isRuledOut) this.isNarrowed = true;
+      if (isRuledOut) this.ruledOut++;
       else if (!listed) this.found.push(next);
       else if ("sizes" in listed) this.addCommitted(next.path, listed, next.keys);
       else this.add(next.path, listed, next.keys);
@@ -200,5 +222,7 @@ function enterFolder(keys: Part["keys"], name: string): Part["keys"] {
   const [column, value] = parsePartitionFolder(name);
   return keys.has(column) ? keys : new Map([...keys, [column, value]]);
 }
+
+const countLevels = (path: string): number => path.split("/").length;
 
 const needsListing = ({ isDirectory = false, skipped }: Part): boolean => isDirectory && !skipped;

@@ -3,8 +3,9 @@ import type { Coverage } from "../../core/contract/coverage";
 import type { ReadSource } from "../../core/contract/read-source";
 import type { SearchRequest, SearchSink, SearchStep } from "../../core/contract/search";
 import { Failure } from "../../core/failure";
-import { plural, type Text, text } from "../../core/text";
+import { type Text, text } from "../../core/text";
 import { DecodeError } from "../../decoders/budget";
+import type { Table } from "../../decoders/table";
 import type { Counter } from "../../features/count/counter";
 import type { Mask } from "../../features/masking/mask";
 import { MaskedSearch } from "../../features/masking/mask-search";
@@ -12,15 +13,14 @@ import { countRows, OUT_OF_TIME } from "../../tables/count/count-rows";
 import { textFilter } from "../../tables/row-filter";
 import { maskAt } from "../masking/mask-at";
 import type { Observer } from "../observer";
-import { openQueriedTable } from "../search/queried-table";
+import { openQueriedTable, type ReadListeners, reportReading } from "../search/queried-table";
 import { allowsRows, type Query } from "../search/query";
 import { checkCountedRange } from "../search/ranges";
 
-export interface CountRequest extends Pick<SearchRequest, "allowTrace" | "screen"> {
+export interface CountRequest extends Pick<SearchRequest, "allowTrace" | "screen">, ReadListeners {
   readonly query: Query;
   /** see `RowCountOptions` */
   readonly endsAt: number;
-  readonly onProgress?: (progress: Text) => void;
 }
 
 export interface CountedPlace {
@@ -50,14 +50,14 @@ export async function countPlace(
     : allowsRows(query) && address.path.length > 0 && (await observer.isTabular(address, signal));
   if (!isTable) return countItems(observer, address, counter, request, signal, masked);
   try {
-    const table = await openQueriedTable(observer, address, query, signal, mask);
+    const { table, meter } = await openQueriedTable(observer, address, query, signal, mask);
     let hint: Text | undefined;
     const onHint = (given: Text) => {
       hint = given;
     };
     const filter = query.cellPattern === undefined ? undefined : textFilter(query.cellPattern);
-    const onProgress =
-      request.onProgress && (({ read }: Coverage) => request.onProgress?.(plural(read, "Read 1 row", "Read {0} rows")));
+    const report = reportReading(meter, request);
+    const onProgress = request.onProgress && (({ read }: Coverage, narrowed: Table) => report(narrowed, read));
     return { coverage: await countRows(table, counter, signal, { filter, endsAt, onProgress, onHint }), hint };
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;

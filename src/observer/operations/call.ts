@@ -11,6 +11,7 @@ import type { Mask } from "../../features/masking/mask";
 import type { TakeBatch } from "../../tables/stream-rows";
 import type { Screen } from "../masking/screen";
 import type { Observer } from "../observer";
+import type { ReadListeners } from "../search/queried-table";
 
 /** What an operation gets beside its input. `Link` is the front end's form of an address: a `Uri`, or text. */
 export interface Call<Link = unknown> extends Scope {
@@ -56,7 +57,7 @@ export interface FrontEnd<Link> {
    * them.
    */
   readonly samplesValues?: boolean;
-  /** Receives a notice as soon as a mark, a comparison or a count is known to reach its limit. The work continues. */
+  /** Receives a notice as soon as a mark, a comparison or a count is known to reach its limit, or a table's read to take long. */
   readonly onLimit?: (notice: string) => void;
   /** If set, `read` passes its bytes to it as they arrive, instead of returning them. */
   readonly takeBytes?: TakeBytes;
@@ -84,6 +85,11 @@ export interface AbridgedChanges<Link> {
 
 export const listenForLimit = ({ frontEnd: { onLimit }, render }: Pick<Call, "frontEnd" | "render">) =>
   onLimit && ((notice: Text) => onLimit(render(notice)));
+
+export const listenToRead = ({ frontEnd, render }: Pick<Call, "frontEnd" | "render">): ReadListeners => ({
+  onProgress: frontEnd.onProgress && ((line) => frontEnd.onProgress?.(render(line))),
+  onLongRead: listenForLimit({ frontEnd, render }),
+});
 
 /** Converts a decoded value for a result. */
 export type ExportValue = (value: Decoded) => unknown;

@@ -10,7 +10,7 @@ import { type CountedPlace, countPlace } from "../count/count-place";
 import { listPlaces } from "../search/profile-places";
 import type { Query } from "../search/query";
 import { checkRangeOfRecord } from "../search/ranges";
-import { type Call, chooseExport, listenForLimit } from "./call";
+import { type Call, chooseExport, listenForLimit, listenToRead } from "./call";
 import { apiCoverage, apiOrigin } from "./completeness";
 import type { CountInput } from "./query-input";
 import { runQuery } from "./run-query";
@@ -44,13 +44,13 @@ async function countQuery(
   let origin: ReadSource | undefined;
   let hint: Text | undefined;
   const places = listPlaces(observer, address);
-  const onProgress = frontEnd.onProgress && ((line: Text) => frontEnd.onProgress?.(render(line)));
+  const listeners = listenToRead({ frontEnd, render });
   for (const place of places) {
     const counted = await countPlace(
       observer,
       place,
       counter,
-      { query, endsAt, allowTrace: observer.decideTrace(place, allowTrace), onProgress, screen },
+      { query, endsAt, allowTrace: observer.decideTrace(place, allowTrace), ...listeners, screen },
       signal,
       mask,
     ).catch((error: unknown): CountedPlace => {

@@ -166,8 +166,8 @@ async function openRows(call: Call, input: DecodeInput, chain: Chain | undefined
   const { observer, address, signal, mask, paths } = call;
   if (!mask) return openOrContinue(call, input, chain);
   // The mask depends on the names that match.
-  if (paths)
-    return openQueriedTable(observer, address, { conditions: {}, source: { paths }, isTable: true }, signal, mask);
+  const query = { conditions: {}, source: { paths }, isTable: true };
+  if (paths) return (await openQueriedTable(observer, address, query, signal, mask)).table;
   return maskTable(await openOrContinue(call, input, chain), maskAt(observer, mask, address));
 }
 

@@ -74,9 +74,10 @@ async function prepare(call: Call, input: QueryInput & Pick<SearchInput, "query"
   if (!address.connection || !(await observer.spark(address, signal))) throw spark.explainNoTable();
   const conditions = { text: words, matchCase, where, expression, timeZone };
   const query = { conditions, source: { paths }, chain: parseFormat(call, input.as), isTable: true };
-  const table = openQueriedTable(observer, address, query, signal, undefined).catch((error: unknown) => {
-    throw error instanceof DecodeError ? spark.explainNoTable(error.why) : error;
-  });
+  const table = openQueriedTable(observer, address, query, signal, undefined).then(
+    (opened) => opened.table,
+    (error: unknown) => Promise.reject(error instanceof DecodeError ? spark.explainNoTable(error.why) : error),
+  );
   // It is awaited only after the first call to Spark, which may fail too.
   table.catch(() => {});
   const place: spark.SparkPlace = { sessions: observer, address, table, hasPattern: paths !== undefined };

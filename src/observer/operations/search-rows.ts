@@ -6,7 +6,6 @@ import { clip } from "../../core/bytes";
 import type { Gap } from "../../core/contract/coverage";
 import { coverageOf, gap, IN_PROGRESS, mergeGaps } from "../../core/coverage";
 import { Failure } from "../../core/failure";
-import { plural } from "../../core/text";
 import type { Decoded } from "../../core/values/decoded";
 import { formatValue } from "../../core/values/format-value";
 import { DecodeError } from "../../decoders/budget";
@@ -21,11 +20,12 @@ import { compileRowQuery, type RowQuery } from "../../tables/row-query";
 import { toNamedRow } from "../../tables/rows";
 import { isLocalAddress, shortenPath, toLocalPath } from "../local-files/addresses";
 import { maskAt } from "../masking/mask-at";
-import { openQueriedTable } from "../search/queried-table";
+import { openQueriedTable, reportReading } from "../search/queried-table";
 import type { Query } from "../search/query";
 import { OUT_OF_TIME } from "../search/search-places";
+import type { OpenedTable } from "../tables/open-table";
 import { isDataName } from "../tables/table-rule";
-import { type Call, chooseExport } from "./call";
+import { type Call, chooseExport, listenToRead } from "./call";
 import { addHints, apiCoverage } from "./completeness";
 import type { SearchInput } from "./query-input";
 import { formatRowCursor, parseRowCursor } from "./row-cursor";
@@ -94,7 +94,7 @@ export async function searchRows<Link>(
   // A table that was masked for one agent is not continued for anyone else.
   const owner = mask ?? observer;
   const earlier = paused.get(owner)?.key === toKey(searched) ? paused.get(owner) : undefined;
-  const table = earlier?.table ?? (await openRows(call, query, cursor !== undefined));
+  const { table, meter }: Partial<OpenedTable> = earlier ?? (await openRows(call, query, cursor !== undefined)) ?? {};
   // Files have no cells, and without its pattern the query would match all of them.
   if (!table) return cellPattern ? { hits: [], searched: [], ...apiCoverage(coverageOf(0), render) } : undefined;
   if (!earlier) await findLateColumns(table, conditions, signal);
@@ -106,6 +106,7 @@ export async function searchRows<Link>(
   let gaps = earlier?.gaps ?? [];
   let unfinished: readonly Gap[] = [];
   let total: number | undefined;
+  const report = reportReading(position === 0 ? meter : undefined, listenToRead(call));
   for await (const step of continueSearch(open, limit, signal)) {
     for (const { index, cells } of step.rows) {
       const named = toNamedRow(table, cells);
@@ -116,7 +117,7 @@ export async function searchRows<Link>(
     const undecided = step.undecided ? [gap(step.undecided.why, { count: step.undecided.rows, unit: "rows" })] : [];
     // The next page reports the gaps of an unfinished batch again.
     gaps = mergeGaps([...gaps, ...(step.isConsumed ? step.gaps : []), ...undecided]);
-    frontEnd.onProgress?.(render(plural(searched, "Read 1 row", "Read {0} rows")));
+    report(table, searched);
     if (step.state === "done" || (step.state === "searching" && performance.now() < end)) continue;
     unfinished = [IN_PROGRESS, ...(step.isConsumed ? [] : step.gaps)];
     break;
@@ -142,19 +143,23 @@ export async function searchRows<Link>(
 }
 
 /** Undefined if the address is better searched as files. */
-async function openRows(call: Call, query: Query, isContinued: boolean): Promise<Table | undefined> {
+async function openRows(
+  call: Call,
+  query: Query,
+  isContinued: boolean,
+): Promise<Pick<OpenedTable, "table" | "meter"> | undefined> {
   const { observer, address, signal, mask } = call;
   const { conditions, source, chain, item } = query;
   // Refuses conditions on masked fields.
   if (mask) new MaskedSearch((at) => maskAt(observer, mask, at), address, conditions);
   const isRequired = isContinued || chain?.format !== undefined;
-  const table = await openQueriedTable(observer, address, query, signal, mask).catch((error: unknown) => {
+  const opened = await openQueriedTable(observer, address, query, signal, mask).catch((error: unknown) => {
     if (!(error instanceof DecodeError)) throw error;
     if (isRequired) throw new Failure({ code: "invalid", what: error.why });
     return undefined;
   });
   const hasFields = conditions.expression?.trim() || conditions.where?.length;
-  if (isRequired || hasFields || source.entries || !table?.format.includes("csv")) return table;
+  if (isRequired || hasFields || source.entries || !opened?.table.format.includes("csv")) return opened;
   // Prose with commas can pass for CSV, and is better searched as written.
   const nodes = item?.readable
     ? [item]
@@ -163,5 +168,5 @@ async function openRows(call: Call, query: Query, isContinued: boolean): Promise
     call.pattern ?? "",
     ...nodes.map(({ label }) => label).filter((name) => source.paths?.([name], true) ?? true),
   ];
-  return names.some(isDataName) ? table : undefined;
+  return names.some(isDataName) ? opened : undefined;
 }

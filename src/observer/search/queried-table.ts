@@ -1,5 +1,5 @@
 import type { Address } from "../../core/address";
-import { text } from "../../core/text";
+import { advise, joinSentences, plural, type Text, text } from "../../core/text";
 import type { Table } from "../../decoders/table";
 import type { Mask } from "../../features/masking/mask";
 import { readName } from "../../features/masking/mask-value";
@@ -7,7 +7,8 @@ import { maskAt } from "../masking/mask-at";
 import { maskTable } from "../masking/mask-table";
 import { refuse } from "../masking/screen";
 import type { Observer } from "../observer";
-import { openTableAtAddress } from "../tables/open-table";
+import { type OpenedTable, openTableAtAddress } from "../tables/open-table";
+import type { ReadMeter } from "../tables/read-meter";
 import type { Query } from "./query";
 
 /** The table that a query reads: its files, in its format, and masked for an agent. Throws a `DecodeError` if there is none. */
@@ -17,7 +18,7 @@ export async function openQueriedTable(
   { chain, source }: Query,
   signal: AbortSignal,
   mask: Mask | undefined,
-): Promise<Table> {
+): Promise<Pick<OpenedTable, "table" | "meter">> {
   const rules = observer.profiles.rulesFor(address.profile);
   const { paths } = source;
   let own = mask && maskAt(observer, mask, address);
@@ -28,9 +29,9 @@ export async function openQueriedTable(
       if (own && paths(names, false)) own = own.enter(readName(Buffer.from(names.join("/"))));
       return paths(names, mayLeadToMatch);
     });
-  const { table } = await openTableAtAddress(address, observer, signal, rules, chain, selected);
+  const { table, meter } = await openTableAtAddress(address, observer, signal, rules, chain, selected);
   const applied = own;
-  if (!applied) return table;
+  if (!applied) return { table, meter };
   const masked = maskTable(table, applied);
   const readRows = masked.rows;
   const rows: Table["rows"] = async (...range) => {
@@ -40,5 +41,32 @@ export async function openQueriedTable(
       throw refuse(text("The pattern matches a path that is masked."), text("Use a narrower pattern."));
     return page;
   };
-  return Object.assign(masked, { rows });
+  return { table: Object.assign(masked, { rows }) };
+}
+
+/** Where a query of a table reports how far it has come. */
+export interface ReadListeners {
+  readonly onProgress?: (line: Text) => void;
+  /** Receives one notice as soon as the read is known to take long. */
+  readonly onLongRead?: (notice: Text) => void;
+}
+
+const USE_SPARK = advise(text("Spark can answer without that transfer."), {
+  outside: "Spark can answer without that transfer: add --engine spark.",
+});
+
+/** Returns the function that reports the rows which one pass has read. */
+export function reportReading(
+  meter: ReadMeter | undefined,
+  { onProgress, onLongRead }: ReadListeners,
+): (table: Table, rows: number) => void {
+  const estimate = meter?.begin();
+  let hasNoticed = false;
+  return (table, rows) => {
+    const cost = onProgress || onLongRead ? estimate?.(table, rows) : undefined;
+    if (cost && !hasNoticed) onLongRead?.(joinSentences(cost, USE_SPARK));
+    hasNoticed ||= cost !== undefined;
+    const read = plural(rows, "Read 1 row", "Read {0} rows");
+    onProgress?.(cost ? text("{0}. {1}", read, cost) : read);
+  };
 }

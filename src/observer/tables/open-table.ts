@@ -6,14 +6,17 @@ import { openTable } from "../../decoders/open-table";
 import type { Chain, DecodeRules } from "../../decoders/rule";
 import type { ByteSource, Table } from "../../decoders/table";
 import { openDirectory } from "../../decoders/tables/directory";
-import { clusterFolder, openClusterFile } from "../../systems/kit/cluster-files";
+import { clusterFolder, type FileSession, openClusterFile } from "../../systems/kit/cluster-files";
 import { isLocalAddress, toLocalPath } from "../local-files/addresses";
 import type { Sessions } from "../sessions";
 import { localFiles, localFolder } from "./local-files";
+import { ReadMeter } from "./read-meter";
 import { isTableChain, ruleAt, rulePath, tableFormats, textRuleAt } from "./table-rule";
 
 export interface OpenedTable {
   readonly table: Table;
+  /** Counts what the table transfers. Only a table of a cluster has one. */
+  readonly meter?: ReadMeter;
   close(): Promise<void>;
 }
 
@@ -37,12 +40,14 @@ export async function openTableAtAddress(
   chosen?: Chain,
   selection?: PathSelection,
 ): Promise<OpenedTable> {
-  const file = await openClusterFile(address, sessions, signal);
+  const meter = new ReadMeter();
+  const watched = meter.watch(sessions);
+  const file = await openClusterFile(address, watched, signal);
   const rule =
     chosen ??
     (file === "directory" ? textRuleAt(rulePath(address), rules) : await ruleAt(address, rules, sessions, signal));
   const as = rule && (isTableChain(rule) || (chosen && !chosen.format)) ? tableFormats(rule) : undefined;
-  return { table: await openClusterTable(file, address, sessions, signal, as, selection), close: closeNothing };
+  return { table: await openClusterTable(file, address, watched, signal, as, selection), meter, close: closeNothing };
 }
 
 /**
@@ -52,7 +57,7 @@ export async function openTableAtAddress(
 export const openClusterTable = (
   file: ByteSource | "directory",
   address: Address,
-  sessions: Sessions,
+  sessions: FileSession,
   signal: AbortSignal,
   as?: readonly string[],
   selection?: PathSelection,

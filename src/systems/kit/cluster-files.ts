@@ -6,7 +6,7 @@ import type { FileEntry, Files } from "../../decoders/tables/directory/files";
 import { documentSource, openDocumentSource } from "./document-source";
 
 /** One session, or the observer, which has the same methods for all of them. */
-type FileSession = Pick<Session, "children" | "find" | "read">;
+export type FileSession = Pick<Session, "children" | "find" | "read">;
 
 /** entries of a directory per request */
 const PAGE = 5_000;

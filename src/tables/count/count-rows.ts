@@ -21,8 +21,8 @@ export interface RowCountOptions {
   readonly filter?: RowFilter;
   /** The value of `performance.now()` at which the count stops, and reports the rest as a gap. */
   readonly endsAt?: number;
-  /** Receives the progress a few times a second, whenever the groups have all rows that were read. */
-  readonly onProgress?: (coverage: Coverage) => void;
+  /** Receives the progress a few times a second, whenever the groups have all rows that were read of `table`. */
+  readonly onProgress?: (coverage: Coverage, table: Table) => void;
   /** Receives a hint at the end, about fields that no row has, assumptions, or a row that looks like a total. */
   readonly onHint?: (hint: Text) => void;
 }
@@ -72,7 +72,7 @@ export async function countRows(
     if (!batch.last && !stop && !(onProgress && performance.now() - reported > PROGRESS_MS)) continue;
     if (plan.flush) await inSlices(plan.flush(), signal);
     reported = performance.now();
-    onProgress?.(coverage);
+    onProgress?.(coverage, table);
     if (stop) break;
   }
   const hint = joinHints([

@@ -35,15 +35,15 @@ export function compareListing(listed: ListedTable, rows: readonly SparkRow[]): 
   const theirs = new Map(rows.filter(({ size }) => size !== 0n).map((row) => [toPath(row.path), row]));
   for (const { path, size, modified } of selectFiles(listed).files) {
     const found = theirs.get(path);
-    if (!found) return text("It does not read {0}.", path);
+    if (!found) return text("Spark does not read {0}.", path);
     if (Number(found.size) !== size)
-      return text("For it, {0} has {1} bytes instead of {2}.", path, count(Number(found.size)), count(size));
+      return text("For Spark, {0} has {1} bytes instead of {2}.", path, count(Number(found.size)), count(size));
     if (modified !== undefined && Number(found.modified) / 1_000 !== modified)
-      return text("For it, {0} was changed at another time.", path);
+      return text("For Spark, {0} was changed at another time.", path);
     theirs.delete(path);
   }
   const [other] = theirs.keys();
-  return other === undefined ? undefined : text("It also reads {0}.", other);
+  return other === undefined ? undefined : text("Spark also reads {0}.", other);
 }
 
 /**

@@ -53,7 +53,7 @@ export async function findAbsences(
     throw refuseField(
       fields.find((_, at) => rows[0]?.[`values${at}`] === 0n)?.leaf.name ?? "",
       text(
-        "It cannot tell a null from a missing column, and more than {0} files have no value in this one.",
+        "Spark cannot tell a null from a missing column, and more than {0} files have no value in this column.",
         count(MAX_OPENED_FILES),
       ),
       text("Use “is null”, or “not” with “=”, which treat both alike."),
@@ -80,10 +80,14 @@ function hasField(file: Table | undefined, { needsPresence }: Leaf): boolean {
   return type !== undefined;
 }
 
-/** Whether a file's writer decides how we show the type, as Hive does for its times, and Impala for its text. */
-const dependsOnWriter = (type: CellType): boolean =>
-  type.kind === "bytes" ||
-  (type.kind === "time" && type.zone === "" && (type.held === "timestamp" || type.held === "wallClock"));
+/**
+ * Whether a file's writer decides how we show the type, as Hive does for its times, and Impala for its text. Spark
+ * reads the times of ORC in the zone of its own machine, and not in that of their writer.
+ */
+function dependsOnWriter(type: CellType, { format }: Table): boolean {
+  if (type.kind !== "time") return type.kind === "bytes";
+  return type.held === "wallClock" || (type.held === "timestamp" && (type.zone === "" || format.includes("orc")));
+}
 
 /** Compares the first values of such fields with our own. Rejects with a `Failure` if they differ. */
 export async function checkFirstValues(fields: readonly string[], reader: Reader): Promise<void> {
@@ -91,7 +95,7 @@ export async function checkFirstValues(fields: readonly string[], reader: Reader
   const names = layout.columns.map(({ name }) => name);
   const used = new Set(fields.map((field) => locateCounted(field, names)?.column));
   const columns = layout.columns.filter(
-    ({ cell }, at) => used.has(at) && listScalarTypes(cell.type).some(dependsOnWriter),
+    ({ cell }, at) => used.has(at) && listScalarTypes(cell.type).some((type) => dependsOnWriter(type, listed.table)),
   );
   if (columns.length === 0 || listed.lake) return;
   const cells = Object.fromEntries(columns.map(({ cell }, at) => [`cell${at}`, toSent(cell)]));

@@ -6,7 +6,7 @@ import type { DecimalMark } from "../../core/values/number-format";
 import type { Outline, Truth } from "../../features/search/condition";
 import { type Cell, toComparable } from "./cell-types";
 import { type Domain, decimals, findDomain, times } from "./domains";
-import { and, call, isIn, isNot, isNotNull, literal, matches, or } from "./expressions";
+import { and, call, isIn, isNotNull, literal, matches, or } from "./expressions";
 import { findRanges, toRangeVerdict } from "./ranges";
 import {
   PADDED_NUMBER,
@@ -42,7 +42,7 @@ export function compareCell(cell: Cell, cellTest: CellTest): Verdict {
   const domain = findDomain(type);
   if (outline.comparison?.kind === "type" && type.kind !== "text")
     return where(isNotNull(value), toVerdict(test(domain ? domain.decode(0n) : new Uint8Array())));
-  if (type.kind === "text") return where(isNotNull(value), compareText(value, cellTest));
+  if (type.kind === "text") return compareText(value, cellTest);
   if (!domain || !outline.candidates) return possibly(isNotNull(value));
   const ordered = compareOrdered(value, domain, cellTest);
   if (type.kind !== "float" && type.kind !== "double") return ordered;
@@ -65,7 +65,7 @@ export function compareDigits(digits: SparkExpression, cellTest: CellTest): Verd
   return choose([[isNotNull(number), compareOrdered(number, TEXT_NUMBERS, cellTest)]], IN_DOUBT);
 }
 
-/** The verdict for a text, which may stand for a number or a time. */
+/** The verdict for a text, which may stand for a number or a time. It does not hold for null. */
 export function compareText(text: SparkExpression, cellTest: CellTest): Verdict {
   const { test, outline, decimal } = cellTest;
   const { comparison, candidates } = outline;
@@ -85,7 +85,7 @@ export function compareText(text: SparkExpression, cellTest: CellTest): Verdict 
     comparison?.kind === "type"
       ? toVerdict(test("x"))
       : choose(listNotations(text, cellTest), compareWords(text, cellTest));
-  return any(matching, where(isNot(isIn(text, known)), others));
+  return any(matching, where(call("not", isIn(text, known)), others));
 }
 
 /** The cases for numbers and times in the notations that Spark reads. */

@@ -79,7 +79,7 @@ export function planRead(listed: ListedTable, fileSystem: string): SparkRead {
   });
   const format = table.format.at(-1);
   const { encoding = "utf-8" } = { ...table.textOptions?.detected };
-  if (encoding !== "utf-8") throw refuseTable(text("Its text is not in UTF-8."));
+  if (encoding !== "utf-8") throw refuseTable(text("The table's text is not in UTF-8."));
   if (format === "parquet" || format === "orc") return read(format, { mergeSchema: "true" });
   if (format === "jsonl") return read("text");
   if (format === "csv") return read("csv", listCsvOptions(listed));
@@ -93,10 +93,10 @@ function planLakeRead(
   fileSystem: string,
 ): SparkRead {
   const { format, root, version, metadataFile } = lake;
-  if (root === undefined) throw refuseTable(text("Its {0} metadata is not applied here.", format));
+  if (root === undefined) throw refuseTable(text("The table's {0} metadata is not applied here.", format));
   if (root !== path || isSelection)
     throw refuseTable(
-      text("It is only a part of a {0} table.", format),
+      text("This is only a part of a {0} table.", format),
       text("Use the whole table at {0}, with a condition.", root || "/"),
     );
   return format === "Iceberg"
@@ -106,8 +106,8 @@ function planLakeRead(
 
 function listCsvOptions(listed: ListedTable): SparkRead["options"] {
   const { delimiter = ",", quote, escaping, hasHeader, headerLine = 1 } = { ...listed.table.textOptions?.detected };
-  if (delimiter === "\u0001") throw refuseTable(text("It is in the text format of Hive."));
-  if (headerLine > 1) throw refuseTable(text("It has lines above its header."));
+  if (delimiter === "\u0001") throw refuseTable(text("The table is in the text format of Hive."));
+  if (headerLine > 1) throw refuseTable(text("The table has lines above its header."));
   return {
     sep: delimiter.replaceAll("\\", "\\\\"),
     quote: quote || "\0",
@@ -179,7 +179,7 @@ export function planLayout(
   const hasInt96 = /^\s*\w+ int96 /im.test(table.schema?.text ?? "");
   const columns = toColumns(column, (name) => {
     const ours = own.find((one) => one.name === name);
-    const type = ours && parseColumnType(lake ? respellLakeType(ours.type) : ours.type, hasInt96);
+    const type = ours && parseColumnType(lake || table.hasInstants ? respellInstants(ours.type) : ours.type, hasInt96);
     const theirs = found?.find((field) => field.name === name)?.type;
     if (!found) return { value: column(name), type: type ?? TEXT };
     return { value: column(name), type: readSparkType(theirs ?? { kind: "unknown" }, lake ? undefined : type) };
@@ -191,8 +191,8 @@ export function planLayout(
   return { input: { ...read, options, schema: found }, columns, ...place };
 }
 
-/** A `timestamp` of these formats is an instant, unlike that of ORC. */
-const respellLakeType = (type: string): string => type.replace(/\btimestamp(?:tz)?\b(?![[:])/g, "timestamp[us, UTC]");
+/** For the formats and writers whose `timestamp` is an instant, and not a wall-clock time. */
+const respellInstants = (type: string): string => type.replace(/\btimestamp(?:tz)?\b(?![[:])/g, "timestamp[us, UTC]");
 
 /** The value of a JSON object's field, or SQL's null if it has none. Spark's paths cannot escape a quote. */
 export function readJsonMember(object: SparkExpression, name: string): SparkExpression {

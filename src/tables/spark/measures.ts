@@ -7,9 +7,9 @@ import type { DecimalMark } from "../../core/values/number-format";
 import { Amount, parseAmount } from "../../features/count/amount";
 import type { Measure } from "../../features/count/measures";
 import { type Cell, type CellType, toComparable } from "./cell-types";
-import { and, call, cast, FALSE, isNot, isNotNull, isNull, literal, matches, or, when } from "./expressions";
+import { and, call, cast, FALSE, isNot, isNotNull, isNull, literal, matches, member, or, when } from "./expressions";
 import { refuseField } from "./refusals";
-import { readDecimal, swapMarks, TEXT_DECIMAL, TEXT_PRECISION, TEXT_SCALE, trim } from "./text-values";
+import { readDecimal, readUtcClock, swapMarks, TEXT_DECIMAL, TEXT_PRECISION, TEXT_SCALE, trim } from "./text-values";
 
 export interface MeasurePlan {
   readonly figures: SparkColumns;
@@ -18,8 +18,17 @@ export interface MeasurePlan {
   /** Holds for a value that is left out since it is no number, and for one that only our own code can add. */
   readonly isNoNumber: SparkExpression;
   readonly isOdd: SparkExpression;
-  /** Undefined if the group has no number. Throws a `Failure` if its sum has too many digits. */
-  read(group: SparkRow, decode: (sent: unknown, type: CellType) => Decoded): Partial<Measure> | undefined;
+  /** Holds for a time in text. Beside any number, such times are left out too. */
+  readonly isTime: SparkExpression;
+  /**
+   * Undefined if the group has no number. Throws a `Failure` if its sum has too many digits.
+   * @param hasNumbers True if any group has one.
+   */
+  read(
+    group: SparkRow,
+    hasNumbers: boolean,
+    decode: (sent: unknown, type: CellType) => Decoded,
+  ): Partial<Measure> | undefined;
 }
 
 interface Numbers extends Partial<Pick<MeasurePlan, "isNoNumber" | "isOdd">> {
@@ -28,11 +37,31 @@ interface Numbers extends Partial<Pick<MeasurePlan, "isNoNumber" | "isOdd">> {
   readonly sums: readonly { readonly value: SparkExpression; readonly scale: number }[];
   /** The digits of a value's fraction, if it is text. Without it, zeros at the end of a floating-point sum are dropped. */
   readonly scale?: SparkExpression;
+  /** The value, if it is text. */
+  readonly content?: SparkExpression;
 }
 
-/** Throws a `Failure` if the field is a collection or bytes. */
-export function planMeasure(name: string, cell: Cell, decimal: DecimalMark | undefined): MeasurePlan {
-  const { ordered, sums, scale, isNoNumber = FALSE, isOdd = FALSE } = readNumbers(name, toComparable(cell), decimal);
+/**
+ * Throws a `Failure` if the field is a collection or bytes.
+ * @param mayHaveTimes False if its text is known to have numbers. Spark finds the least text of a group by sorting.
+ */
+export function planMeasure(
+  name: string,
+  cell: Cell,
+  decimal: DecimalMark | undefined,
+  mayHaveTimes: boolean,
+): MeasurePlan {
+  const {
+    ordered,
+    sums,
+    scale,
+    content,
+    isNoNumber = FALSE,
+    isOdd = FALSE,
+  } = readNumbers(name, toComparable(cell), decimal);
+  const time = content && mayHaveTimes ? readUtcClock(content) : undefined;
+  const isTime = time ? isNotNull(time) : FALSE;
+  const timed = content && time && when(isTime, call("struct", time, content));
   const figures = {
     ...Object.fromEntries(sums.map(({ value }, at) => [`sum${at}`, call("sum", value)])),
     // A sum that overflows is null, like that of no values.
@@ -40,13 +69,15 @@ export function planMeasure(name: string, cell: Cell, decimal: DecimalMark | und
     min: call("min", ordered.value),
     max: call("max", ordered.value),
     ...(scale && { minScale: call("min", scale), maxScale: call("max", scale) }),
+    ...(timed && { earliest: member(call("min", timed), "col2"), latest: member(call("max", timed), "col2") }),
   };
-  const read: MeasurePlan["read"] = (group, decode) => {
+  const read: MeasurePlan["read"] = (group, hasNumbers, decode) => {
+    if (!hasNumbers && group.earliest) return { min: `${group.earliest}`, max: `${group.latest}` };
     if (group.min === null) return undefined;
     const [min, max] = [group.min, group.max].map((sent) => decode(sent, ordered.type));
     if (sums.length === 0) return { min: `${min}`, max: `${max}` };
     if (sums.some((_, at) => group[`sum${at}`] === null && group[`added${at}`] !== 0n))
-      throw refuseField(name, text("Its sum has more than the 38 digits that Spark can hold."));
+      throw refuseField(name, text("The sum has more than the 38 digits that Spark can hold."));
     const sum = sums.reduce(
       (total, part, at) => total.plus(new Amount(BigInt((group[`sum${at}`] as bigint | null) ?? 0), part.scale)),
       new Amount(0n, 0),
@@ -60,7 +91,7 @@ export function planMeasure(name: string, cell: Cell, decimal: DecimalMark | und
     return { sum: formatAmount(sum, longest), min: formatAmount(least, shortest), max: formatAmount(most, shortest) };
   };
   const plainSum = sums.length > 1 ? cast(ordered.value, TEXT_DECIMAL) : sums[0]?.value;
-  return { figures, plainSum, isNoNumber, isOdd, read };
+  return { figures, plainSum, isNoNumber, isOdd: and(isOdd, isNot(isTime)), isTime, read };
 }
 
 /** An amount with at least this many digits in its fraction, and no further zeros. */
@@ -85,7 +116,7 @@ function readNumbers(name: string, cell: Cell, decimal: DecimalMark | undefined)
     case "text": {
       const content = trim(value);
       const isMissing = call("in", content, "", ...(decimal ? ["null"] : [""]));
-      return readTexts(when(isNot(isMissing), decimal === "comma" ? swapMarks(content) : content));
+      return readTexts(when(isNot(isMissing), content), decimal);
     }
     case "json": {
       const json = call("to_json", value);
@@ -94,7 +125,7 @@ function readNumbers(name: string, cell: Cell, decimal: DecimalMark | undefined)
       return { ...numbers, isOdd: or(numbers.isOdd ?? FALSE, matches(json, String.raw`^(\[|\{"[$@])`)) };
     }
     default:
-      throw refuseField(name, text("It adds only numbers, and text that has them."));
+      throw refuseField(name, text("The field has neither numbers nor times."));
   }
 }
 
@@ -125,15 +156,17 @@ function readDoubles(value: SparkExpression): Numbers {
 }
 
 /** @param content Null for a missing value. */
-function readTexts(content: SparkExpression): Numbers {
-  const number = readDecimal(content, String.raw`^[-+]?\d{1,20}(\.\d{1,18})?\z`);
+function readTexts(content: SparkExpression, decimal?: DecimalMark): Numbers {
+  const digits = decimal === "comma" ? swapMarks(content) : content;
+  const number = readDecimal(digits, String.raw`^[-+]?\d{1,20}(\.\d{1,18})?\z`);
   const isOther = and(isNotNull(content), isNull(number));
   // Such a text may be a time, or a number in another notation.
   const mayBeFigure = matches(content, String.raw`^[-+.]{0,2}\d`);
   return {
     ordered: { value: number, type: { kind: "decimal", precision: TEXT_PRECISION, scale: TEXT_SCALE } },
     sums: [{ value: number, scale: TEXT_SCALE }],
-    scale: when(isNotNull(number), call("length", call("regexp_extract", content, String.raw`\.(\d+)`, 1))),
+    scale: when(isNotNull(number), call("length", call("regexp_extract", digits, String.raw`\.(\d+)`, 1))),
+    content,
     isNoNumber: and(isOther, isNot(mayBeFigure)),
     isOdd: and(isOther, mayBeFigure),
   };

@@ -13,7 +13,7 @@ import type { SparkLayout } from "./layout";
 import { type MeasurePlan, planMeasure } from "./measures";
 import { type PathValue, readPath } from "./paths";
 import type { CountQuestion } from "./question";
-import { refuseField } from "./refusals";
+import { ODD_VALUES, refuseField } from "./refusals";
 import { countStatuses, type Matches, STATUS, type StatusCounts } from "./select-matches";
 import { locateField } from "./translate-filter";
 
@@ -27,18 +27,25 @@ export interface CountPlan {
 }
 
 /** The value of a counted or measured field. Throws a `Failure` if Spark cannot read it as one value. */
-export function readCounted(field: string, { columns }: SparkLayout): PathValue {
+function readCounted(field: string, { columns }: SparkLayout): PathValue {
   const { column: counted, path } = locateField(field, columns);
   const found = readPath(counted.cell, path);
   if (!found)
-    throw refuseField(field, text("Its path leads through a list, or to no field of the column “{0}”.", counted.name));
+    throw refuseField(field, text("The path leads through a list, or to no field of the column “{0}”.", counted.name));
   return found;
+}
+
+export function readMeasured(field: string, table: Table, layout: SparkLayout): MeasurePlan {
+  const value = readCounted(field, layout);
+  const { numeric } = locateField(field, layout.columns).column;
+  const plan = planMeasure(field, value, findDecimalMark(findRowShape(table)), !numeric);
+  return { ...plan, isOdd: or(value.isOdd, plan.isOdd) };
 }
 
 /** The value by which Spark groups a field. */
 export function readGroupKey(field: string, layout: SparkLayout): PathValue {
   const found = readCounted(field, layout);
-  if (hasMap(found.type)) throw refuseField(field, text("It cannot group by a map."));
+  if (hasMap(found.type)) throw refuseField(field, text("Spark cannot group by a map."));
   if (found.type.kind !== "json") return { ...found, ...toComparable(found) };
   // A missing field counts as null, and 1e3 as 1000.
   const json = call("regexp_replace", call("coalesce", toSent(found), "null"), String.raw`^(-?\d+)\.0\z`, "$1");
@@ -56,15 +63,15 @@ const mapNames = (columns: SparkColumns, build: (value: SparkExpression) => Spar
 export function planCount(question: CountQuestion, table: Table, layout: SparkLayout, matches: Matches): CountPlan {
   const { by, measure } = question;
   const keys = by.map((field) => readGroupKey(field, layout));
-  const measured = measure === undefined ? undefined : readCounted(measure, layout);
-  const sums = measured && planMeasure(measure ?? "", measured, findDecimalMark(findRowShape(table)));
+  const sums = measure === undefined ? undefined : readMeasured(measure, table, layout);
   const checks = [
     ...by.map((field, at) => ({ field, isOdd: keys[at]?.isOdd ?? FALSE })),
-    { field: measure ?? "", isOdd: or(measured?.isOdd ?? FALSE, sums?.isOdd ?? FALSE) },
+    { field: measure ?? "", isOdd: sums?.isOdd ?? FALSE },
   ];
   const flags = [
     ...checks.map(({ isOdd }, at) => [`odd${at}`, isOdd] as const),
     ["noNumber", sums?.isNoNumber ?? FALSE] as const,
+    ["times", sums?.isTime ?? FALSE] as const,
   ];
   // These are added up over all groups, and the figures belong to one group.
   const tallies = {
@@ -82,17 +89,13 @@ export function planCount(question: CountQuestion, table: Table, layout: SparkLa
     readGroups(rows, decode) {
       const totals = listTotals(rows).find(({ status }) => status === STATUS.match) ?? {};
       const odd = checks.find((_, at) => Number(totals[`odd${at}`] ?? 0) > 0);
-      if (odd)
-        throw refuseField(
-          odd.field,
-          text("Some of its values are lists, or are in a notation that only our own count reads."),
-        );
+      if (odd) throw refuseField(odd.field, ODD_VALUES);
       return readGroups(
         question,
         rows,
         totals,
         (row) => keys.map(({ type }, at) => decode(row[`key${at}`], type)),
-        (row) => sums?.read(row, decode),
+        (row) => sums?.read(row, totals.min !== null, decode),
       );
     },
   };
@@ -168,7 +171,7 @@ function readGroups(
   readMeasure: (row: SparkRow) => ReturnType<MeasurePlan["read"]>,
 ): GroupList {
   const total = Number(totals.rows ?? 0);
-  const skipped = Number(totals.noNumber ?? 0);
+  const skipped = Number(totals.noNumber ?? 0) + (totals.min === null ? 0 : Number(totals.times ?? 0));
   const leftOut = plural(
     skipped,
     "1 value that is not a number is left out of sum, min and max.",

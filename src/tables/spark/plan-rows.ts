@@ -10,7 +10,7 @@ import type { SparkLayout } from "./layout";
 import type { RowsQuestion } from "./question";
 import { refuseField } from "./refusals";
 import type { Matches } from "./select-matches";
-import { readInstant, readLocalTime, swapMarks, TEXT_DECIMAL, TIME_START, toUtcClock, trim } from "./text-values";
+import { readUtcClock, swapMarks, TEXT_DECIMAL, TIME_START, trim } from "./text-values";
 import { locateField } from "./translate-filter";
 
 /** The rank of a value that Spark cannot place. It comes first, so that the result shows whether there is one. */
@@ -31,7 +31,7 @@ export function listSortKeys(name: string, table: Table, { columns }: SparkLayou
   const { column: sorted } = locateField(name, columns);
   const { value, type } = toComparable(sorted.cell);
   if (type.kind === "list" || type.kind === "map" || type.kind === "struct")
-    throw refuseField(name, text("It sorts lists and objects differently."));
+    throw refuseField(name, text("Spark sorts lists and objects differently."));
   if (type.kind === "float" || type.kind === "double")
     return { rank: when(isNull(value), RANK.missing, call("isnan", value), RANK.nan, RANK.number), keys: [value] };
   const { isCsv, hasNumbers, hasTimes } = describeSortColumn(
@@ -63,9 +63,7 @@ function rankText(
   isOdd: SparkExpression,
 ): SortKeys {
   const number = digits && when(matches(digits, NUMBER), digits);
-  const time = hasTimes
-    ? call("coalesce", toUtcClock(call("unix_micros", readInstant(content))), readLocalTime(content))
-    : undefined;
+  const time = hasTimes ? readUtcClock(content) : undefined;
   const isOtherTime = time ? and(matches(content, TIME_START), isNull(time)) : FALSE;
   const rank = when(
     ...[isNull(content), RANK.missing, or(isOdd, isOtherTime), ODD_RANK],

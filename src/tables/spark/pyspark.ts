@@ -3,13 +3,10 @@
 
 import type { SparkExpression, SparkLiteral, SparkRead, SparkRelation } from "../../core/contract/spark";
 import { quoteSparkName } from "../../core/frameworks/spark-names";
-import { findDecimalMark } from "../../core/values/number-format";
-import { findRowShape } from "../../decoders/table";
 import { listScalarTypes } from "./cell-types";
 import { and, call, column, isNot } from "./expressions";
 import { findUnread, type ListedTable, planLayout, planRead, type SparkLayout } from "./layout";
-import { planMeasure } from "./measures";
-import { readCounted, readGroupKey } from "./plan-count";
+import { readGroupKey, readMeasured } from "./plan-count";
 import { listSortKeys } from "./plan-rows";
 import { type CountQuestion, listLateNames, type RowsQuestion, type SparkQuestion } from "./question";
 import { filterRows } from "./select-matches";
@@ -103,15 +100,13 @@ function planGroups(
   layout: SparkLayout,
   input: SparkRelation,
 ): SparkRelation {
-  const measured =
-    measure === undefined
-      ? undefined
-      : planMeasure(measure, readCounted(measure, layout), findDecimalMark(findRowShape(table)));
-  const { min, max } = measured?.figures ?? {};
+  const measured = measure === undefined ? undefined : readMeasured(measure, table, layout);
+  const { min, max, earliest, latest } = measured?.figures ?? {};
   const figures = {
     count: call("count", 1),
     ...(measured?.plainSum && { sum: call("sum", measured.plainSum) }),
     ...(min && max && { min, max }),
+    ...(earliest && latest && { earliest, latest }),
   };
   const keys = Object.fromEntries(
     by.map((field) => [field in figures ? `${field}_` : field, readGroupKey(field, layout).value]),

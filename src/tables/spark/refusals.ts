@@ -11,4 +11,7 @@ export const refuseTable = (why: Text, fix: Text = RUN_HERE): Failure =>
 export const refuseField = (field: string, why: Text, fix: Text = RUN_HERE): Failure =>
   new Failure({ code: "unsupported", what: text("Spark cannot give the same answer for “{0}”.", field), why, fix });
 
-export const OTHER_TYPE = text("It does not read the values of this type as they are shown here.");
+export const OTHER_TYPE = text("Spark does not read the values of this column as they are shown here.");
+export const ODD_VALUES = text(
+  "Some values are lists, or numbers and times that Spark cannot read exactly, such as 1,234.50 or 2026/3/4.",
+);

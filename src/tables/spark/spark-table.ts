@@ -16,7 +16,7 @@ import { isColumnar, isJsonLines, type ListedTable, planLayout, planRead, type S
 import { planCount } from "./plan-count";
 import { listSentCells, ODD_RANK, planRows } from "./plan-rows";
 import { type CountQuestion, listFields, type RowsQuestion, type SparkAnswer, type SparkFilter } from "./question";
-import { refuseField, refuseTable } from "./refusals";
+import { ODD_VALUES, refuseField, refuseTable } from "./refusals";
 import { countStatuses, type Matches, STATUS, type StatusCounts, selectMatches } from "./select-matches";
 import { checkReadable, type Leaf, translateFilter } from "./translate-filter";
 import { where } from "./verdict";
@@ -84,7 +84,7 @@ async function openAt(fileSystem: string, job: SparkJob): Promise<SparkTable | T
     if (hasCode(error, "notFound")) return undefined;
     throw error;
   });
-  const difference = files ? compareListing(listed, files) : text("It finds nothing there.");
+  const difference = files ? compareListing(listed, files) : text("Spark finds nothing there.");
   if (difference) return difference;
   const layout = planLayout(listed, read, (await schema) ?? [], lateNames);
   const hasWallClock = layout.columns.some(({ cell }) =>
@@ -124,11 +124,7 @@ export class SparkTable {
       async (matches) => {
         const rows = await this.run(planRows(question, this.job.listed.table, layout, matches, this.fileOrder));
         const found = rows.filter(({ status }) => status === STATUS.match);
-        if (sort && found.some(({ rank }) => rank === ODD_RANK))
-          throw refuseField(
-            sort.column,
-            text("Some of its values are lists, or are in a notation that only our own sort reads."),
-          );
+        if (sort && found.some(({ rank }) => rank === ODD_RANK)) throw refuseField(sort.column, ODD_VALUES);
         const isWhole = rows.length <= limit && (found.length > 0 || offset === 0);
         const needsCount = !isWhole && (countsMatches || !matches.areCertain);
         const statuses = needsCount ? await this.countMatches(matches) : countStatuses(rows);

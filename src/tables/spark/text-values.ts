@@ -41,3 +41,7 @@ export const toUtcClock = (microseconds: SparkExpression): SparkExpression =>
     cast("1970-01-01", "timestamp_ntz"),
     call("*", call("make_dt_interval", 0, 0, 0, cast("0.000001", "decimal(18,6)")), microseconds),
   );
+
+/** A time with or without a zone, by which both kinds are ordered. Null for other text. */
+export const readUtcClock = (text: SparkExpression): SparkExpression =>
+  call("coalesce", toUtcClock(call("unix_micros", readInstant(text))), readLocalTime(text));

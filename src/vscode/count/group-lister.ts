@@ -74,7 +74,7 @@ export class GroupLister {
     try {
       const limit = request.isReading ? MAX_LISTED.reading : MAX_LISTED.atRest;
       const list = await this.groups.list(request.onlyDuplicates ? 2 : 1, limit, signal);
-      this.listed = { ...list, ...request, rows: await inSlices(buildRows(list.groups), signal) };
+      this.listed = { ...list, ...request, rows: await inSlices(buildGroupRows(list.groups), signal) };
     } catch (error) {
       if (!signal.aborted) throw error;
     }
@@ -86,7 +86,11 @@ export class GroupLister {
   }
 }
 
-function* buildRows(groups: readonly Group[]): Generator<void, readonly GroupRow[]> {
+/** The values of a listed group, by the `id` of its row. */
+export const findGroupValues = (listed: ListedGroups | undefined, id: string): readonly Decoded[] | undefined =>
+  listed?.groups[listed.rows.findIndex((row) => row.id === id)]?.values;
+
+export function* buildGroupRows(groups: readonly Group[]): Generator<void, readonly GroupRow[]> {
   const key = new GroupKey();
   const isMixed = groups[0]?.values.map((_, at) =>
     groups.some(({ values }) => values[at] !== null && typeof values[at] !== "string"),

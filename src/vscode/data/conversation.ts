@@ -18,6 +18,8 @@ import type { Table } from "../../decoders/table";
 import { OPTION_NAMES, type OptionName, type OptionValues } from "../../decoders/text-options";
 import type { TableFormat } from "../../observer/exports/export-table";
 import type { ExportedRows } from "../../observer/exports/exported-rows";
+import type { EstimateCost } from "../../observer/tables/read-meter";
+import type { SparkPlace } from "../../observer/tables/spark";
 import { classifyRowInput } from "../../tables/row-filter";
 import { toNamedRow } from "../../tables/rows";
 import { SeenGaps } from "../../tables/seen-gaps";
@@ -30,7 +32,10 @@ import { type ChooseRows, compileDataFilter, formatCellCondition, formatCellSear
 import { readMessage } from "./messages";
 import { readPage } from "./read-page";
 import { RowSearch } from "./row-search";
-import { TableCount } from "./table-count";
+import { SparkCount } from "./spark-count";
+import { toSparkQuestion } from "./spark-query";
+import { SparkSearch } from "./spark-search";
+import { type ShownCount, TableCount } from "./table-count";
 
 type Message<T extends FromData["type"]> = Extract<FromData, { type: T }>;
 
@@ -60,6 +65,10 @@ export interface DataHost {
    * @param chosen the format and options that the user chose, as a rule writes them
    */
   open(signal: AbortSignal, chosen?: string): Promise<Table>;
+  /** Begins to measure a pass through the table that was opened last, if that is on a server. */
+  measureRead?(): EstimateCost | undefined;
+  /** Where Spark finds the table, if it can, and whether the connection names a server. */
+  locateForSpark?(): (Pick<SparkPlace, "sessions" | "address"> & { readonly hasServer: boolean }) | undefined;
   /** Asks for another value of an option; undefined if the user cancels. */
   chooseOption(table: Table, name: OptionName): Promise<OptionValues | undefined>;
   /** Saves the options as a rule. True if a rule now applies them to this table. */
@@ -68,6 +77,8 @@ export interface DataHost {
   chooseForm?(question: FormQuestion): Promise<ExportForm | undefined>;
   /** Asks for a file, and writes the rows to it: all of them, unless `choose` is given. */
   exportRows(format: TableFormat, chosen?: string, choose?: ChooseRows): Promise<void>;
+  /** Like `exportRows`, for rows that are in memory. */
+  exportFound?(format: TableFormat, rows: Table): Promise<void>;
   findEverywhere?(wanted: string): Promise<void>;
   /** Copies or exports the groups of a count. */
   deliver?(rows: ExportedRows, to: "copy" | "export", format: "csv" | "json"): Promise<void>;
@@ -89,7 +100,9 @@ export class DataConversation {
   private search = new AbortController();
   /** the search that “Continue Search” continues */
   private lastSearch: RowSearch | undefined;
-  private count: TableCount | undefined;
+  /** the rows from Spark, while they are shown */
+  private sparkSearch: SparkSearch | undefined;
+  private count: ShownCount | undefined;
   /** aborted when the webview asks for other rows */
   private reading = new AbortController();
   /** number of columns that the webview knows */
@@ -127,6 +140,7 @@ export class DataConversation {
   dispose(): void {
     this.current.abort();
     this.endCount();
+    this.sparkSearch?.dispose();
   }
 
   private reset(): void {
@@ -135,6 +149,7 @@ export class DataConversation {
     this.current = new AbortController();
     this.table = undefined;
     this.lastSearch = undefined;
+    this.sparkSearch = undefined;
     this.gaps = new SeenGaps();
   }
 
@@ -158,13 +173,17 @@ export class DataConversation {
         return this.countRows(table, message);
       case "stopCount":
         return this.count?.stop();
+      case "spark":
+        return this.askSpark(table, message, signal);
       case "copyGroups":
       case "exportGroups":
         return this.deliverGroups(message);
       case "cell":
         return this.actOnCell(table, message, signal);
       case "row": {
-        const json = decodedJson(toNamedRow(table, await this.readRow(table, message.index, signal)));
+        const json = decodedJson(
+          toNamedRow(this.sparkSearch?.table ?? table, await this.readRow(table, message.index, signal)),
+        );
         const isCut = json.length > MAX_ROW_LENGTH;
         const more = isCut ? `…\n\n${render(CUT, this.host.reader())}` : "";
         if (signal.aborted) return;
@@ -173,7 +192,11 @@ export class DataConversation {
       case "copy": {
         const row = await this.readRow(table, message.index, signal);
         const { column } = message;
-        return this.host.copy(column === undefined ? decodedJson(toNamedRow(table, row)) : formatValue(row[column]));
+        return this.host.copy(
+          column === undefined
+            ? decodedJson(toNamedRow(this.sparkSearch?.table ?? table, row))
+            : formatValue(row[column]),
+        );
       }
       case "copyText":
         return this.host.copy(message.text);
@@ -195,7 +218,9 @@ export class DataConversation {
     const { chosen } = this;
     const choose = hasFilter(query) || query.sort || query.count ? prepareChoice(query, table) : undefined;
     const form = await this.host.chooseForm?.({ to: "export", rows: query.rows, offersWhole: choose !== undefined });
-    if (form) await this.host.exportRows(form.format, chosen, form.isWhole ? undefined : choose);
+    const found = form?.isWhole ? undefined : this.sparkSearch?.table;
+    if (form && found) await this.host.exportFound?.(form.format, found);
+    else if (form) await this.host.exportRows(form.format, chosen, form.isWhole ? undefined : choose);
   }
 
   private async deliverGroups({ type, groups }: Message<"copyGroups" | "exportGroups">): Promise<void> {
@@ -215,7 +240,8 @@ export class DataConversation {
 
   /** @param index as in `DataRow` */
   private async readRow(table: Table, index: number, signal: AbortSignal) {
-    const page = await (index < 0 ? this.lastSearch?.table.rows(-1 - index, 1, signal) : table.rows(index, 1, signal));
+    const search = this.sparkSearch ?? this.lastSearch;
+    const page = await (index < 0 ? search?.table.rows(-1 - index, 1, signal) : table.rows(index, 1, signal));
     return page?.rows[0] ?? [];
   }
 
@@ -239,6 +265,7 @@ export class DataConversation {
 
   private frame(table: Table): DataFrame {
     const reader = this.host.reader();
+    const spark = this.host.locateForSpark?.();
     return {
       title: this.host.title,
       columns: this.describeColumns(table),
@@ -258,6 +285,7 @@ export class DataConversation {
         isChosen,
       })),
       chosen: this.chosen,
+      ...(spark && { spark: spark.hasServer ? "server" : "copy" }),
       words: translateAll(DATA_WORDS, reader),
       locale: reader.locale,
     };
@@ -317,7 +345,7 @@ export class DataConversation {
   private async find(table: Table, message: Message<"search">, current: AbortSignal): Promise<void> {
     const { sort, from, count } = message;
     const sought = pickFilter(message);
-    this.search.abort();
+    this.endSearch(table);
     if (!count || !this.count?.serves(sought, count)) this.endCount();
     if (!hasFilter(sought) && !sort && !count) return;
     this.search = new AbortController();
@@ -339,8 +367,10 @@ export class DataConversation {
     }
     const search = this.lastSearch;
     const { kind } = search.filter;
+    const estimate = sort || from === 0 ? this.host.measureRead?.() : undefined;
     await search.run(from, signal, (progress) => {
       const { warning, hint } = search;
+      const cost = progress.state === "searching" ? estimate?.(search.table, progress.searched) : undefined;
       if (progress.searched > from) this.sendNewColumns(table);
       this.host.post({
         ...found,
@@ -348,6 +378,7 @@ export class DataConversation {
         kind,
         hint: hint && translate(hint),
         undecided: warning && translate(warning),
+        ...(cost && { cost: translate(cost) }),
         ...this.warning(),
       });
     });
@@ -356,21 +387,77 @@ export class DataConversation {
   private async countRows(table: Table, message: Message<"count">): Promise<void> {
     const { count: choices, again } = message;
     const input = pickFilter(message);
-    this.search.abort();
+    this.endSearch(table);
     if (!again && this.count?.serves(input, choices)) return this.count.list(choices);
     this.endCount();
-    const onChange = () => {
-      this.sendNewColumns(table);
-      if (this.count) this.host.post(this.count.toMessage(this.host.reader()));
-    };
+    let count: TableCount;
     try {
-      this.count = new TableCount(table, input, compileDataFilter(input, table), choices, onChange);
+      count = new TableCount(table, input, compileDataFilter(input, table), choices, () => this.sendCount(table));
     } catch (error) {
       if (!isFailure(error)) throw error;
       const invalid = this.describeInvalid(error, input, table);
       return this.host.post({ type: "counted", ...input, key: countKey(choices), read: 0, state: "done", ...invalid });
     }
-    await this.count.run();
+    this.count = count;
+    await count.run(this.host.measureRead?.());
+  }
+
+  private sendCount(table: Table): void {
+    this.sendNewColumns(table);
+    if (this.count) this.host.post(this.count.toMessage(this.host.reader()));
+  }
+
+  private async askSpark(table: Table, message: Message<"spark">, signal: AbortSignal): Promise<void> {
+    const { action, sort, count } = message;
+    const located = this.host.locateForSpark?.();
+    if (action === "cancel") return this.sparkSearch ? this.sparkSearch.cancel() : this.count?.stop();
+    if (!located) return;
+    const place = { ...located, table };
+    const earlier = action === "more" ? this.sparkSearch : undefined;
+    const question = toSparkQuestion(
+      message,
+      table,
+      count?.group && this.count?.findValues(count.group.id),
+      earlier?.size,
+    );
+    if (action === "copy") {
+      const { formatSparkProgram } = await import("../../observer/tables/spark");
+      return this.host.copy(await formatSparkProgram(place, question, signal));
+    }
+    const input = pickFilter(message);
+    const kind = input.meaning ?? classifyRowInput(input.text, table).kind;
+    if (!earlier) this.endSearch(table);
+    if (count && "by" in question) {
+      this.endCount();
+      const counting = new SparkCount({ ...input, kind }, count, () => this.sendCount(table));
+      this.count = counting;
+      return counting.run(place, question);
+    }
+    // The count of the group's own list would go on reading the whole table.
+    if (this.count instanceof TableCount) this.count.stop();
+    const search: SparkSearch =
+      earlier ??
+      new SparkSearch(table, this.host.reader, (found) => {
+        this.sendNewColumns(search.table);
+        this.host.post({
+          type: "found",
+          ...input,
+          kind,
+          sort,
+          ...(count?.group && { group: count.group.id }),
+          ...found,
+        });
+      });
+    this.sparkSearch = search;
+    if (!("by" in question)) await search.run(place, question);
+  }
+
+  /** Ends the search of either engine. The columns that only Spark has found end with it. */
+  private endSearch(table: Table): void {
+    this.search.abort();
+    this.sparkSearch?.dispose();
+    this.sparkSearch = undefined;
+    if (this.columns > table.columns.length) this.host.post({ type: "columns", columns: this.describeColumns(table) });
   }
 
   private describeInvalid(failure: Failure, filter: DataFilter, table: Table) {

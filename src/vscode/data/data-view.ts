@@ -9,8 +9,11 @@ import { parseChain } from "../../decoders/rule";
 import type { Table } from "../../decoders/table";
 import { exportTable, type TableFormat } from "../../observer/exports/export-table";
 import type { Observer } from "../../observer/observer";
-import type { OpenedTable } from "../../observer/tables/open-table";
+import { closeNothing, type OpenedTable } from "../../observer/tables/open-table";
 import { rulePath, textRuleAt } from "../../observer/tables/table-rule";
+import { findSystem } from "../../systems/index";
+import { fieldText } from "../../systems/kit/fields";
+import { ALL_ROWS } from "../../tables/row-filter";
 import { chainWith, isDirectory } from "../../tables/text-choices";
 import { pickFilter } from "../../webview/data/filter";
 import type { CarriedView, ToData } from "../../webview/data/protocol";
@@ -27,7 +30,7 @@ import { addressOfUri } from "../uris";
 import { takeView, trackTable } from "./carried-views";
 import { chooseForm } from "./choose-form";
 import { chooseOption } from "./choose-option";
-import { DataConversation } from "./conversation";
+import { DataConversation, type DataHost } from "./conversation";
 import type { ChooseRows } from "./data-query";
 import { readMessage } from "./messages";
 import { switchTableProfile } from "./profile-switch";
@@ -110,6 +113,8 @@ export class DataFileView {
         if (message.type === "frame") this.beginView();
       },
       open: (signal, chosen) => this.open(signal, chosen),
+      measureRead: () => this.opened?.meter?.begin(),
+      locateForSpark: () => this.locateForSpark(),
       chooseOption,
       chooseForm,
       findEverywhere: (wanted) => findEverywhere(wanted, uri.scheme === SCHEME ? uri.authority : undefined),
@@ -118,6 +123,13 @@ export class DataFileView {
       // An export has its own table, so that it continues when the tab is closed or the file is read again.
       exportRows: (format, chosen, choose) =>
         exportRows((signal) => this.openTable(signal, chosen), format, uri, choose),
+      exportFound: (format, table) =>
+        exportRows(
+          async () => ({ table, close: closeNothing }),
+          format,
+          uri,
+          async () => ({ filter: ALL_ROWS }),
+        ),
       deliver: (rows, to, format) => deliverRows(rows, to, format, fileName(uri)),
       showSchema: async ({ text: content, language }) => {
         await window.showTextDocument(await workspace.openTextDocument({ content, language }), { preview: true });
@@ -127,6 +139,7 @@ export class DataFileView {
     });
     const writtenRules = () => JSON.stringify(services.profiles.rulesFor(uri.authority));
     let rules = writtenRules();
+    let hasSpark = this.locateForSpark()?.hasServer;
     this.subscriptions = [
       trackTable(this),
       services.documents.onDidChangeFile((events) => {
@@ -136,7 +149,9 @@ export class DataFileView {
         dispose: services.profiles.onDidChange(() => {
           const before = rules;
           rules = writtenRules();
-          if (rules !== before && this.opened?.table.textOptions) this.readAgain();
+          const hadSpark = hasSpark;
+          hasSpark = this.locateForSpark()?.hasServer;
+          if ((rules !== before && this.opened?.table.textOptions) || hasSpark !== hadSpark) this.readAgain();
         }),
       },
       ...(uri.scheme === "file" ? [onDidWrite(uri, () => this.readAgain())] : []),
@@ -166,6 +181,15 @@ export class DataFileView {
 
   readAgain(): void {
     this.conversation.receive({ type: "retry" });
+  }
+
+  private locateForSpark(): ReturnType<NonNullable<DataHost["locateForSpark"]>> {
+    if (this.uri.scheme !== SCHEME) return undefined;
+    const { observer } = this.services;
+    const address = addressOfUri(this.uri);
+    const { system = "", values } = observer.connection(address) ?? {};
+    const hasField = findSystem(system)?.fields.some(({ name }) => name === "spark");
+    return hasField ? { sessions: observer, address, hasServer: fieldText(values?.spark) !== undefined } : undefined;
   }
 
   private beginView(): void {

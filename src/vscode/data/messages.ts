@@ -33,6 +33,7 @@ const message = v.variant("type", [
     type: v.picklist(["copyGroups", "exportGroups"]),
     groups: texts,
   }),
+  v.object({ type: v.literal("spark"), ...query, action: v.picklist(["run", "more", "cancel", "copy"]) }),
   v.object({ type: v.literal("row"), index: rowIndex }),
   v.object({ type: v.literal("cell"), action: v.picklist(["filter", "find"]), row: rowIndex, column: index }),
   v.object({ type: v.literal("copy"), index: rowIndex, column: v.fallback(v.optional(index), undefined) }),

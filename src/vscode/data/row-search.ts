@@ -20,7 +20,7 @@ export type SearchProgress = Pick<
 const MAX_FOUND_ROWS = 200;
 const MAX_SORTED_ROWS = 10_000;
 /** Max rows of one report. VS Code serializes a message at once, in the thread that all extensions share. */
-const MAX_REPORTED_ROWS = 1_000;
+export const MAX_REPORTED_ROWS = 1_000;
 /** Min time between two reports that have no rows. */
 const PROGRESS_MS = 50;
 

@@ -16,6 +16,7 @@ import type { Problem } from "./protocol";
 import { Schema } from "./schema";
 import { SearchNotes } from "./search-status";
 import { Side } from "./side";
+import { SparkNote } from "./spark-status";
 
 export interface BodyProps {
   readonly view: KeptView;
@@ -67,6 +68,7 @@ function Table({ view, kept, showsCount, model, state, frame }: BodyProps & Tabl
           <p>{problem}</p>
         </div>
       ) : null}
+      {hasSchema ? null : <SparkNote model={model} state={state} frame={frame} />}
       {hasGroups && counted ? <CountNotes counted={counted} /> : null}
       {state.search && !hasGroups && !hasSchema ? (
         <SearchNotes model={model} search={state.search} frame={frame} />

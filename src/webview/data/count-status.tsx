@@ -19,7 +19,7 @@ export const toCountProps = ({ model, state, frame }: TableProps): CountProps =>
 
 /** How far the count has come, with a button that stops or repeats it. */
 export function CountLine({ model, state: { counted, known, isComplete }, frame: { words, locale } }: TableProps) {
-  if (counted?.invalid) return null;
+  if (counted?.invalid || (counted?.spark && counted.state !== "done")) return null;
   const { view, read = 0, state = "counting" } = counted ?? {};
   const progress = fill(
     read === 1 && known === 1 ? words.readOne : isComplete ? words.readOf : words.read,

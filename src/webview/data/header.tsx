@@ -11,6 +11,7 @@ import type { DataFilter } from "./filter";
 import { showsGroups, type TableProps } from "./model";
 import type { DataFrame } from "./protocol";
 import { SearchLine } from "./search-status";
+import { RunOnSpark } from "./spark-status";
 
 /** The facts about the table, and the actions for all of it. */
 export function Header({ model, state, frame }: TableProps) {
@@ -37,13 +38,18 @@ export function listMenuItems({ model, state, frame }: TableProps): readonly Men
   const { words, hasSchema, options = [] } = frame;
   const sendGroups = (type: "copyGroups" | "exportGroups") => () =>
     model.send({ type, groups: state.counted?.view?.groups.map(({ id }) => id) ?? [] });
+  const spark: readonly MenuItem[] = frame.spark
+    ? [{ id: "pyspark", label: words.copyAsPySpark, icon: "copy", onPick: () => model.askSpark("copy") }]
+    : [];
   if (showsGroups(state))
     return [
       { id: "copy", label: words.copy, icon: "copy", onPick: sendGroups("copyGroups") },
       { id: "export", label: words.export, icon: "export", onPick: sendGroups("exportGroups") },
+      ...spark,
     ];
   return [
     { id: "export", label: words.export, icon: "export", onPick: () => model.exportRows() },
+    ...spark,
     ...(hasSchema
       ? [{ id: "schema", label: words.openSchema, icon: "go-to-file", onPick: () => model.send({ type: "schema" }) }]
       : []),
@@ -91,6 +97,7 @@ export function Toolbar({ model, state, frame, showsCount }: TableProps & { read
           {search && !showsGroups(state) ? (
             <SearchLine model={model} state={state} search={search} frame={frame} />
           ) : null}
+          <RunOnSpark model={model} state={state} frame={frame} />
         </div>
       </div>
       {showsOptions({ state, frame }) ? <TextOptions model={model} frame={frame} /> : null}

@@ -206,7 +206,7 @@ export class DataModel {
     const { search, counting, known, isComplete } = this.state;
     if (search) {
       const { sort, kind, meaning = kind, state, matched = search.rows.length } = search;
-      const rows = state === "done" ? matched : undefined;
+      const rows = search.spark ? search.rows.length : state === "done" ? matched : undefined;
       this.send({ type: "export", ...pickFilter({ ...search, meaning }), sort, count: counting, rows });
     } else this.send({ type: "export", text: "", rows: isComplete ? known : undefined });
   }
@@ -226,6 +226,10 @@ export class DataModel {
   searchOn(): void {
     const { search, counting } = this.state;
     if (!search) return;
+    if (search.spark) {
+      this.askSpark("more");
+      return;
+    }
     const { sort } = search;
     const from = sort ? search.rows.length : search.searched;
     this.send({
@@ -236,6 +240,21 @@ export class DataModel {
       ...(counting && { count: counting }),
     });
     this.set({ search: { ...search, state: "searching", ...(sort && { searched: 0 }) } });
+  }
+
+  /** Only a click leads here: a changed or restored query never starts a job by itself. */
+  askSpark(action: Extract<FromData, { type: "spark" }>["action"]): void {
+    const { search, counting, side } = this.state;
+    this.send({ type: "spark", action, ...pickFilter(search), sort: search?.sort, count: counting });
+    // The rows of Spark have other indexes.
+    if (action === "run" && side?.kind === "row") this.set({ side: undefined });
+  }
+
+  /** Starts the query again with our own engine. */
+  runHere(): void {
+    const { search } = this.state;
+    if (showsGroups(this.state)) this.countAgain();
+    else this.query(search, search?.sort);
   }
 
   /** Starts, changes or ends the count. The search text stays, and decides what is counted. */
@@ -329,7 +348,10 @@ export class DataModel {
     const isComplete = this.state.isComplete || total !== undefined;
     const count = isComplete ? known : known > this.state.known ? known + 1 : this.state.count;
     this.set({
-      search: { ...found, rows: [...(sort ? search.rows.slice(0, found.kept ?? 0) : search.rows), ...rows] },
+      search: {
+        ...found,
+        rows: [...(sort || found.spark ? search.rows.slice(0, found.kept ?? 0) : search.rows), ...rows],
+      },
       known,
       isComplete,
       count,

@@ -68,6 +68,8 @@ export interface DataFrame {
   readonly options?: readonly DataOption[];
   /** what the user chose in this view, as a rule writes it; the webview keeps it over a reload */
   readonly chosen?: string;
+  /** What Spark can do for this table. Without a server, a query can only be copied. */
+  readonly spark?: "server" | "copy";
   readonly words: DataWords;
   /** BCP 47 */
   readonly locale: string;
@@ -90,6 +92,22 @@ export interface CarriedView {
   readonly showsSchema?: boolean;
 }
 
+/** The job on Spark that computes the shown rows or groups. */
+export interface SparkStatus {
+  readonly state: "running" | "done" | "failed" | "cancelled";
+  /** Its progress, how long it took, or why it has failed. */
+  readonly text: string;
+  /** The share of its tasks that are done, if that is known. */
+  readonly share?: number;
+}
+
+/** What a search and a count both report. */
+interface QueryReport {
+  /** How much a long read transfers, and how long it will go on. */
+  readonly cost?: string;
+  readonly spark?: SparkStatus;
+}
+
 export type ToData =
   /** Only the file of a server has a profile. */
   | { readonly type: "profile"; readonly profile: ProfileChip }
@@ -110,55 +128,57 @@ export type ToData =
       readonly problem?: string;
     }
   /** rows that a search has found since the last message of this type; sorted rows come at the end of a pass */
-  | (DataFilter & {
-      readonly type: "found";
-      readonly sort?: DataSort;
-      /** the id of the group whose rows are searched */
-      readonly group?: string;
-      /** how the text was read */
-      readonly kind?: DataFilter["meaning"];
-      /** why the text is not a valid condition; nothing was searched */
-      readonly invalid?: string;
-      /** why the text was not read as a condition */
-      readonly hint?: string;
-      /** for how many rows so far the condition cannot be decided, and why */
-      readonly undecided?: string;
-      readonly rows: readonly DataRow[];
-      /** of a sort: the number of its earlier rows, which `rows` follow */
-      readonly kept?: number;
-      /** number of rows that were sorted, of which `rows` may be only the first */
-      readonly matched?: number;
-      /** as in "rows" */
-      readonly total?: number;
-      /** True: only the partitions that can match are searched, and `searched` counts their rows. */
-      readonly isNarrowed?: boolean;
-      /** number of rows that were searched so far */
-      readonly searched: number;
-      /**
-       * "searching": continues by itself · "paused": enough was found for now · "done": reached the end of the table
-       */
-      readonly state: "searching" | "paused" | "done";
-      /** as in "rows" */
-      readonly problem?: string;
-    })
+  | (DataFilter &
+      QueryReport & {
+        readonly type: "found";
+        readonly sort?: DataSort;
+        /** the id of the group whose rows are searched */
+        readonly group?: string;
+        /** how the text was read */
+        readonly kind?: DataFilter["meaning"];
+        /** why the text is not a valid condition; nothing was searched */
+        readonly invalid?: string;
+        /** why the text was not read as a condition */
+        readonly hint?: string;
+        /** for how many rows so far the condition cannot be decided, and why */
+        readonly undecided?: string;
+        readonly rows: readonly DataRow[];
+        /** of a sort, or of Spark: the number of its earlier rows, which `rows` follow */
+        readonly kept?: number;
+        /** number of rows that were sorted, of which `rows` may be only the first */
+        readonly matched?: number;
+        /** as in "rows" */
+        readonly total?: number;
+        /** True: only the partitions that can match are searched, and `searched` counts their rows. */
+        readonly isNarrowed?: boolean;
+        /** number of rows that were searched so far */
+        readonly searched: number;
+        /**
+         * "searching": continues by itself · "paused": enough was found for now · "done": reached the end of the table
+         */
+        readonly state: "searching" | "paused" | "done";
+        /** as in "rows" */
+        readonly problem?: string;
+      })
   /** the groups of the count with this search text and these columns, so far */
-  | (DataFilter & {
-      readonly type: "counted";
-      /** as in "found" */
-      readonly kind?: DataFilter["meaning"];
-      /** see `countKey` */
-      readonly key: string;
-      /** absent if the text or a column is invalid */
-      readonly view?: GroupsView;
-      /** number of rows that were read, whether they match or not */
-      readonly read: number;
-      readonly state: "counting" | "stopped" | "done";
-      /** why nothing was counted */
-      readonly invalid?: string;
-      readonly hint?: string;
-      /** which rows were skipped, and why */
-      readonly warning?: string;
-    })
+  | (DataFilter &
+      QueryReport & {
+        readonly type: "counted";
+        /** as in "found" */
+        readonly kind?: DataFilter["meaning"];
+        /** see `countKey` */
+        readonly key: string;
+        /** absent if the text or a column is invalid */
+        readonly view?: GroupsView;
+        /** number of rows that were read, whether they match or not */
+        readonly read: number;
+        readonly state: "counting" | "stopped" | "done";
+        /** why nothing was counted */
+        readonly invalid?: string;
+        readonly hint?: string;
+        /** which rows were skipped, and why */
+        readonly warning?: string;
+      })
   /** a whole row as JSON */
   | { readonly type: "row"; readonly index: number; readonly json: string }
   /** selects a row and opens its details */
@@ -188,6 +208,8 @@ export type FromData =
   /** Counts the rows that match the text. The last count is used if it is the same, unless `again` is set. */
   | (DataFilter & { readonly type: "count"; readonly count: CountChoices; readonly again?: boolean })
   | { readonly type: "stopCount" }
+  /** Starts the query on Spark, continues it after the rows that are shown, ends its job, or copies it as a program. */
+  | (DataQuery & { readonly type: "spark"; readonly action: "run" | "more" | "cancel" | "copy" })
   | {
       readonly type: "copyGroups" | "exportGroups";
       /** their ids */

@@ -11,10 +11,11 @@ interface SearchProps extends TableProps {
 export function SearchLine({ model, state: { known, isComplete, counting }, search, frame }: SearchProps) {
   const { words, locale, columns } = frame;
   const { sort, state, rows, matched = rows.length } = search;
-  if (search.invalid) return null;
+  if (search.invalid || (search.spark && state !== "done")) return null;
   const [searched, total] = [figure(search.searched, locale), figure(known, locale)];
   const parts: string[] = [];
   if (sort && state !== "done") parts.push(fill(isComplete ? words.sortingOf : words.sorting, searched, total));
+  else if (search.spark) parts.push(fill(words.foundBySpark, figure(matched, locale)));
   else if (hasFilter(search) || counting || !isComplete || search.searched < known)
     parts.push(fill(search.isNarrowed ? words.foundInPartitions : words.found, figure(matched, locale), searched));
   if (sort && state === "done")
@@ -48,7 +49,14 @@ export function SearchNotes({ model, search, frame: { words, locale } }: Omit<Se
       <Note icon="info" content={hint} />
       <Note icon="warning" content={undecided} />
       {isCut ? (
-        <Note icon="info" content={fill(words.sortCut, figure(rows.length, locale), figure(matched, locale))}>
+        <Note
+          icon="info"
+          content={fill(
+            search.spark ? words.cutBySpark : words.sortCut,
+            figure(rows.length, locale),
+            figure(matched, locale),
+          )}
+        >
           <button type="button" class="link" onClick={() => model.searchOn()}>
             {words.loadMore}
           </button>

@@ -52,6 +52,7 @@ export async function openOrc(source: ByteSource, signal: AbortSignal): Promise<
   const writer = WRITERS[footer.number(9)];
   return {
     format: ["orc"],
+    hasInstants: times.hasInstants,
     storedFields: () => orcFields(footer.messages(4)),
     columns,
     total,
