@@ -5,6 +5,7 @@ import { type Environment, nested, type Problem, profileId } from "../connection
 import { connectionAddress, formatAddress, parseAddress, SCHEME, splitUri } from "../core/address";
 import { isRecord } from "../core/collections/is-record";
 import type { FoundConnection } from "../core/contract/found-connection";
+import { takesSpark } from "../core/contract/spark";
 import { splitSparkToken } from "../core/frameworks/spark-names";
 import { remembered } from "../core/secrets/known-secrets";
 import { createRenderer } from "../core/text";
@@ -82,11 +83,12 @@ export async function openTarget(invocation: Invocation, environment: Environmen
   };
 }
 
-/** Gives an HDFS connection the Spark server that PySpark would use. */
+/** Gives a connection the Spark server that PySpark would use. */
 function addSpark(found: FoundConnection, { SPARK_REMOTE: remote }: Environment): FoundConnection {
-  if (found.system !== "hdfs" || !remote?.trim()) return found;
+  const system = findSystem(found.system);
+  if (!system || !takesSpark(system) || !remote?.trim()) return found;
   const { url, token } = splitSparkToken(remote);
-  const problem = findSystem(found.system)?.check?.({ ...found.values, spark: url });
+  const problem = system.check?.({ ...found.values, spark: url });
   if (problem?.field === "spark") throw new UsageError(`SPARK_REMOTE ${render(problem.why)}.`);
   return {
     ...found,

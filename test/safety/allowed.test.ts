@@ -57,6 +57,7 @@ describe("the way to a socket", () => {
       ...under("connections/dialer", "proxy/handshakes", "socket", "ssh/askpass", "ssh/command"),
       ...under("connections/tls", "boringssl", "secure-context", "system-authorities", "tls-client"),
       "src/systems/cassandra/search/column-orders.ts", // isIPv4 and isIPv6
+      "src/systems/hdfs/spark/channel.ts", // HTTP/2 over a socket of the dialer
       "src/systems/kit/http/socket-pool.ts",
       "src/systems/kit/own-networks.ts", // isIP and BlockList
       "src/vscode/access/editor-proxy.ts", // a request that is never sent
@@ -73,6 +74,7 @@ describe("the way to a socket", () => {
       under(
         "systems",
         "cassandra/client/client",
+        "hdfs/spark/session",
         "kafka/client/transport/kafkajs",
         "kafka/login/client-credentials",
         "kit/announced-nodes",

@@ -89,6 +89,10 @@ export interface SparkProgress {
   readonly tasks: number;
 }
 
+/** Whether the connections of a system can name a Spark server. */
+export const takesSpark = ({ fields }: { readonly fields: readonly { readonly name: string }[] }): boolean =>
+  fields.some(({ name }) => name === "spark");
+
 /** What Spark needs to read the files of a connection. */
 export interface SparkSource {
   /** Reads the file system's own name for itself, such as `hdfs://namenode:8020`. Undefined if it is not disclosed. */

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { type Disposable, l10n, RelativePattern, Uri, type WebviewPanel, window, workspace } from "vscode";
 import { SCHEME } from "../../core/address";
 import { formatSuggestion } from "../../core/address-mapping";
+import { takesSpark } from "../../core/contract/spark";
 import { Failure } from "../../core/failure";
 import { type Text, text } from "../../core/text";
 import { DecodeError } from "../../decoders/budget";
@@ -188,8 +189,9 @@ export class DataFileView {
     const { observer } = this.services;
     const address = addressOfUri(this.uri);
     const { system = "", values } = observer.connection(address) ?? {};
-    const hasField = findSystem(system)?.fields.some(({ name }) => name === "spark");
-    return hasField ? { sessions: observer, address, hasServer: fieldText(values?.spark) !== undefined } : undefined;
+    return takesSpark(findSystem(system) ?? { fields: [] })
+      ? { sessions: observer, address, hasServer: fieldText(values?.spark) !== undefined }
+      : undefined;
   }
 
   private beginView(): void {

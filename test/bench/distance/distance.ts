@@ -12,6 +12,7 @@ import { measureIdleSidebar } from "./idle-sidebar";
 import { setUpKafka } from "./kafka";
 import { compareEngines, QUESTIONS, setUpLargeTable } from "./large-table";
 import { setUpRedis } from "./redis";
+import { compareWithPySpark, setUpSpark } from "./spark";
 
 export async function run(options: BenchOptions): Promise<object> {
   const link = new Link(process.argv.includes("--link=bad") ? BAD_LINK : USUAL_LINK);
@@ -22,6 +23,7 @@ export async function run(options: BenchOptions): Promise<object> {
   const redis = once(() => setUpRedis(stage));
   const hdfs = once(() => setUpHdfs(stage));
   const table = once(async () => setUpLargeTable(stage, await hdfs()));
+  const spark = once(async () => setUpSpark(stage, await table()));
   try {
     const parts = await runParts(options, {
       newest: async () => compare(link, (await kafka()).newest),
@@ -33,6 +35,9 @@ export async function run(options: BenchOptions): Promise<object> {
       cities: async () => compareEngines(link, await table(), QUESTIONS.cities),
       customer: async () => compareEngines(link, await table(), QUESTIONS.customer),
       duplicates: async () => compareEngines(link, await table(), QUESTIONS.duplicates),
+      sparkCities: async () => compareWithPySpark(stage, await spark(), "cities"),
+      sparkCustomer: async () => compareWithPySpark(stage, await spark(), "customer"),
+      sparkDuplicates: async () => compareWithPySpark(stage, await spark(), "duplicates"),
       async idle() {
         const connections = [await kafka(), await redis(), await hdfs()].map(({ connection }) => connection);
         return measureIdle(stage, connections, (await redis()).countCommands);

@@ -41,5 +41,5 @@ export async function setUpHdfs({ link, folder, onClose }: Stage) {
       assert.equal((await curl("--parallel", "--parallel-immediate", ...urls)).trim().split("\n").length, ROWS);
     },
   };
-  return { connection, storage, files };
+  return { connection, storage, fs: server.fs, files };
 }

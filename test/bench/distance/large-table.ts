@@ -29,29 +29,32 @@ export interface LargeTable {
   readonly connection: DistantConnection;
   /** The table's folder in HDFS. */
   readonly path: string;
+  /** The RPC address of HDFS. */
+  readonly fs: string;
   readonly answers: Answers;
 }
 
 /** Asks a question, checks the result, and returns whether it was complete. */
-type Question = (observer: Observer, answers: Answers) => Promise<boolean>;
+type Question = (observer: Observer, answers: Answers, engine?: "spark") => Promise<boolean>;
 
 export const QUESTIONS = {
-  async cities(observer, { cities }) {
-    const { groups, complete } = await toApi(observer).count(URI, { by: ["city"], measure: "amount" });
+  async cities(observer, { cities }, engine) {
+    const { groups, complete } = await toApi(observer).count(URI, { by: ["city"], measure: "amount", engine });
     const found = groups.map(({ values, count, sum }) => [values[0], { count, cents: Math.round(100 * Number(sum)) }]);
     assert.deepEqual(Object.fromEntries(found), cities);
     return complete;
   },
-  async customer(observer, { customer, orders }) {
+  async customer(observer, { customer, orders }, engine) {
     const { hits, complete } = await toApi(observer).search(URI, {
       expression: `customer = "${customer}"`,
       values: true,
+      engine,
     });
     assert.equal(hits.length, orders);
     return complete;
   },
-  async duplicates(observer, { duplicates }) {
-    const { groups, complete } = await toApi(observer).count(URI, { by: ["id"], minCount: 2 });
+  async duplicates(observer, { duplicates }, engine) {
+    const { groups, complete } = await toApi(observer).count(URI, { by: ["id"], minCount: 2, engine });
     const found = groups.map(({ values }) => `${values[0]}`);
     // Beyond its limit of groups, a count knows only some.
     assert.deepEqual(found.sort(), duplicates.filter((id) => complete || found.includes(id)).sort());
@@ -64,7 +67,7 @@ const findOption = (name: string) => process.argv.find((arg) => arg.startsWith(`
 /** Writes 20,000,000 orders in 20 files, of 1 GB in all. */
 export async function setUpLargeTable(
   { smoke }: Stage,
-  { connection, storage }: { readonly connection: DistantConnection; readonly storage: Files },
+  { connection, storage, fs }: Pick<LargeTable, "connection" | "fs"> & { readonly storage: Files },
 ): Promise<LargeTable> {
   const shape = [findOption("format") ?? "parquet", findOption("files") ?? "20", smoke ? "1000" : "1000000"];
   const folder = await provideFolder([FOLDER, ...shape].join("-"), async (draft) => {
@@ -75,7 +78,12 @@ export async function setUpLargeTable(
   });
   for (const name of await readdir(join(folder, "table")))
     await storage.write([FOLDER, name], createReadStream(join(folder, "table", name)));
-  return { connection, path: `/${FOLDER}`, answers: JSON.parse(await readFile(join(folder, "answers.json"), "utf8")) };
+  return {
+    connection,
+    fs,
+    path: `/${FOLDER}`,
+    answers: JSON.parse(await readFile(join(folder, "answers.json"), "utf8")),
+  };
 }
 
 /** Measures work on the link. `floorSeconds` is the time that the link needs for its bytes. */

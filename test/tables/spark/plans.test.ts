@@ -104,7 +104,7 @@ describe("a query that is copied as PySpark", () => {
 
   it("keeps values, names and paths as text", () => {
     const program = copyRows('"a`.b" = "x\\")\u202e; import os #"', { ...listTable(), path: "/t[1]*" });
-    assert.ok(program.includes('F.col("`a``.b`").isin('), program);
+    assert.ok(program.includes('F.col("`a``.b`") == '), program);
     assert.ok(program.includes(String.raw`"x\")\u202e; import os #"`), program);
     assert.ok(program.includes(String.raw`.load("hdfs://nn:8020/t\\[1\\]\\*")`), program);
   });

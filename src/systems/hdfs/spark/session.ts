@@ -8,6 +8,7 @@ import type { SparkField, SparkProgress, SparkRelation, SparkRow, SparkSession }
 import type { SessionContext } from "../../../core/contract/system";
 import { endable, withDeadline, withTimeLimit } from "../../../core/deadline";
 import { Failure, isFailure } from "../../../core/failure";
+import { fetchSecret } from "../../../core/secrets/known-secrets";
 import { type Message, text } from "../../../core/text";
 import { formatHostPort, isLoopback } from "../../kit/fields";
 import type { SparkMethod } from "../allowed";
@@ -43,7 +44,7 @@ export async function openSparkSession(
 ): Promise<SparkSession> {
   const { address, server, context } = options;
   const name = text("Spark at {0}", formatHostPort(address));
-  const token = await context.secret("sparkToken");
+  const token = await fetchSecret(context, "sparkToken");
   if (token && !address.usesTls && !isLoopback(address.host))
     throw new Failure({
       code: "invalid",
