@@ -42,8 +42,7 @@ describe("a large table behind a slow link", () => {
     const connections = [{ system: "hdfs", url: hdfs.url, user: "hadoop", hostMap, spark: spark.url }];
     workbench = await useSharedWindow({ settings: { "clusterObserver.profiles": [{ name: "lake", connections }] } });
     const view = await workbench.view("HDFS", { alone: true });
-    await view.expand("lake");
-    await view.expand(["lake", TOP]);
+    await view.expand("lake", TOP);
     await view.menu(["lake", TOP, "orders.csv"], "Open as Table");
     await showsCells("0", "Oslo");
   });
