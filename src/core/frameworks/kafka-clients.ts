@@ -20,6 +20,8 @@ export interface ClientLibrary {
   readonly handlerLimit?: "poll" | "session" | "none";
   /** The default of the session timeout. It is given only if that limits the handler. */
   readonly sessionMs?: number;
+  /** The default poll timeout of a library that does not send it with its join, so that Kafka cannot record it. */
+  readonly unrecordedPollMs?: number;
   /** True if any debugger stops its heartbeats. Otherwise, they go on unless the whole process is held. */
   readonly pauseStopsHeartbeats?: boolean;
   /** True if its plain `close()` does not leave the group. No library leaves as a static member. */
@@ -116,13 +118,17 @@ const KAFKA_PYTHON: ClientLibrary = {
   },
 };
 
-/** `consumer/group_coordinator.py` of aiokafka 0.15. A task commits the delivered records whenever the handler awaits. */
+/**
+ * `consumer/group_coordinator.py` of aiokafka 0.15. While the handler awaits, tasks commit the delivered records, send
+ * heartbeats, and leave at the poll timeout. A handler that blocks the event loop loses the session instead.
+ */
 const AIOKAFKA: ClientLibrary = {
   ...KAFKA_PYTHON,
   name: "aiokafka",
   commits: "onDelivery",
   handlerLimit: "session",
   sessionMs: 10_000,
+  unrecordedPollMs: 300_000,
   settings: {
     ...KAFKA_PYTHON.settings,
     leave: "stop()",

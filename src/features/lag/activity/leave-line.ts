@@ -6,6 +6,7 @@ import { isAtLimit, measureEarliestDrop } from "../past/drops";
 import { type KnownRoster, listAssigned } from "./activity-log";
 import type { PartitionMoves } from "./partition-moves";
 import { nameStay, type Stay } from "./stays";
+import { hadWaiting, inferPollLimit, listOwnPartitions } from "./unrecorded-limit";
 
 const listLimits = ({ sessionMs, limit }: PastMember): readonly HandlerLimit[] => [
   ...(sessionMs ? [{ kind: "session" as const, ms: sessionMs }] : []),
@@ -32,6 +33,7 @@ function findExpiredLimit(
 /** @param roster the first one without the member */
 export function describeLeave(
   stay: Stay,
+  stays: readonly Stay[],
   roster: KnownRoster,
   before: KnownRoster | undefined,
   partitions: readonly PartitionMoves[],
@@ -41,6 +43,9 @@ export function describeLeave(
     stay.joinedAt === undefined
       ? text("{0} left", name)
       : text("{0} left after {1}", name, duration(roster.at - stay.joinedAt));
+  const hadWork = listOwnPartitions(stay, partitions).some((one) => hadWaiting(one, roster.at));
+  if (hadWork && inferPollLimit(stay, stays, partitions))
+    return text("{0}, probably at its {1}", leave, nameLimit(findLibrary(stay.member), "poll"));
   const limit = findExpiredLimit(stay, roster, before, partitions);
   if (!limit) return leave;
   return limit.kind === "session"

@@ -47,7 +47,7 @@ function describeChange(
   }
   const nameOwn = ({ id }: Stay) => namePartitions(listAssigned(members.get(id)?.assigned ?? []));
   return [
-    ...left.map((stay): Line => ({ kind: "leave", text: describeLeave(stay, roster, before, partitions) })),
+    ...left.map((stay): Line => ({ kind: "leave", text: describeLeave(stay, stays, roster, before, partitions) })),
     ...joined.map((stay): Line => ({ kind: "join", text: describeJoin(nameStay(stay), members.get(stay.id)) })),
     ...moved.map(
       (stay): Line => ({ kind: "assignment", text: text("{0} now has {1}", nameStay(stay), nameOwn(stay)) }),

@@ -11,6 +11,7 @@ import { type KnownRoster, listAssigned } from "./activity-log";
 import { isBackward } from "./moves";
 import type { PartitionMoves } from "./partition-moves";
 import { isAbandonedJoin, nameStay, type Stay } from "./stays";
+import { hadWaiting, listOwnPartitions } from "./unrecorded-limit";
 
 const MAX_REMARKS = 2;
 /** An event older than this has nothing to do with what the user is trying now. */
@@ -215,17 +216,13 @@ function describeUncommittedLeave(facts: RemarkFacts): Text | undefined {
   const gone = findLastLeave(facts);
   const { joinedAt, leftAt = 0, member } = gone ?? {};
   if (!gone || joinedAt === undefined) return undefined;
-  const names = member?.assigned && listAssigned(member.assigned);
-  const own = facts.partitions.filter(({ name }) => names?.includes(name) ?? true);
+  const own = listOwnPartitions(gone, facts.partitions);
   const mayHaveCommitted = ({ commitsSince, commits }: PartitionMoves) =>
     commitsSince > joinedAt || commits.some(({ at, after = at, until }) => until >= joinedAt && after <= leftAt);
-  const hadWaiting = ({ sample, commits, writes }: PartitionMoves) => {
-    const next = commits.find(({ at }) => at > leftAt);
-    const offset = (next ? next.from : sample.committed) ?? 0n;
-    return writes.some(({ until, to }) => until < leftAt && to > offset);
-  };
   // An empty group without commits lists no partitions, so their records are unknown.
-  const mayHaveRead = facts.partitions.length ? own.some(hadWaiting) : names?.length !== 0;
+  const mayHaveRead = facts.partitions.length
+    ? own.some((one) => hadWaiting(one, leftAt))
+    : !member?.assigned || listAssigned(member.assigned).length > 0;
   if (!mayHaveRead || own.some(mayHaveCommitted)) return undefined;
   const fact = text(
     "{0} left without committing a new offset, so the next member may get its records again.",
@@ -233,6 +230,16 @@ function describeUncommittedLeave(facts: RemarkFacts): Text | undefined {
   );
   const limit = member?.limit;
   const library = findLibrary(member);
+  if (limit && library.unrecordedPollMs)
+    return joinSentences(
+      fact,
+      text(
+        "A member is also dropped if its handler outlasts its {0}, or blocks the event loop for its {1} of {2}.",
+        nameLimit(library, "poll"),
+        nameLimit(library, "session"),
+        duration(limit.ms),
+      ),
+    );
   // An unknown client may have no such limit, although its join names one.
   if (!limit || !library.handlerLimit || leftAt - joinedAt < limit.ms) return fact;
   const setting = nameLimit(library, limit.kind);

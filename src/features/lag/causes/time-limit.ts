@@ -2,18 +2,23 @@
 import type { HandlerLimit, PastMember } from "../../../core/contract/lag-past";
 import { limitsPolls } from "../../../core/frameworks/kafka-clients";
 import { duration, joinSentences, type Text, text } from "../../../core/text";
+import { listStays } from "../activity/stays";
+import { inferPollLimit } from "../activity/unrecorded-limit";
 import { findLibrary, nameLimit } from "../member-library";
 import { nameMemberWithHost } from "../member-name";
 import { type Drop, findLateLeave, listDrops, measureEarliestDrop, measureLatestDrop } from "../past/drops";
 import type { CauseFacts, CauseRule } from "./cause";
 
 function adviseHandler(member: PastMember, { kind }: HandlerLimit): Text {
-  const { handlerLimit, settings } = findLibrary(member);
+  const { unrecordedPollMs, settings } = findLibrary(member);
   if (kind !== "session" && settings.pollRecords)
     return text("Take fewer records in each poll ({0}), or raise that limit.", settings.pollRecords);
   if (settings.heartbeat) return text("Call {0} while the handler works, or raise that limit.", settings.heartbeat);
-  return handlerLimit === "session"
-    ? text("Do not block the event loop in the handler, or raise that limit.")
+  return unrecordedPollMs && settings.pollTimeout
+    ? joinSentences(
+        text("Do not block the event loop in the handler, or raise that limit."),
+        text("If the handler awaits, raise {0} instead.", settings.pollTimeout),
+      )
     : text("Do less work between two polls, or raise that limit.");
 }
 
@@ -30,12 +35,55 @@ function findDrops({ judged, group: { takenAt, limits }, timeline, standingSince
   return judged.lag.total === undefined || last.at - first.at >= last.limit.ms ? drops : [];
 }
 
+/** The cause for a library whose poll timeout Kafka does not record, if a member has just left at that limit. */
+function explainUnrecordedLimit({ judged, group, timeline, standingSince }: CauseFacts) {
+  const { rosters = [], partitions } = timeline.activity ?? {};
+  const stays = listStays(rosters, judged.sample);
+  const since = judged.verdict.state === "FALLING_BEHIND" ? 0 : standingSince;
+  if (since === undefined) return undefined;
+  const moves = [...(partitions?.values() ?? [])];
+  // The very last member may have been stopped by its user.
+  const { last, ms } =
+    stays
+      .filter(({ leftAt }) => leftAt)
+      .sort((one, other) => (other.leftAt ?? 0) - (one.leftAt ?? 0))
+      .slice(0, 2)
+      .map((stay) => ({ last: stay, ms: inferPollLimit(stay, stays, moves, since) }))
+      .find((one) => one.ms) ?? {};
+  if (!ms || !last?.member || (!since && group.takenAt - (last.leftAt ?? 0) > group.limits.judged)) return undefined;
+  const latest = measureLatestDrop({ kind: "poll", ms });
+  const isOver = stays.some(
+    ({ joinedAt = 0, leftAt }) => !leftAt && joinedAt >= (last.leftAt ?? 0) && group.takenAt - joinedAt > latest,
+  );
+  if (isOver) return undefined;
+  const library = findLibrary(last.member);
+  const figures = [nameMemberWithHost(last.member), duration(ms), nameLimit(library, "poll")] as const;
+  return {
+    text:
+      ms === library.unrecordedPollMs
+        ? text(
+            "{0} left the group after {1} without progress, the default of {2}, so its handler is probably too slow.",
+            ...figures,
+          )
+        : text(
+            "{0} left the group after {1}, like another member, so its handler probably outlasts its {2}. Kafka does not record that limit.",
+            ...figures,
+          ),
+    fix: joinSentences(
+      text("Do less work between two polls, or raise that limit."),
+      text("A hang or a crash looks the same, so check in its log that the handler finishes."),
+    ),
+  };
+}
+
 export const TIME_LIMIT: CauseRule = {
   id: "time-limit",
   states: ["STALLED", "STOPPED", "FALLING_BEHIND", "SILENT", "NO_COMMIT"],
   clearsRecord: true,
   restsOnLeaves: true,
   explain(facts) {
+    const unrecorded = explainUnrecordedLimit(facts);
+    if (unrecorded) return unrecorded;
     const drops = findDrops(facts);
     const last = drops.at(-1);
     if (!last) return undefined;
@@ -61,7 +109,8 @@ function findOwner({ worst, group, timeline: { membership }, standingSince }: Ca
   const member = membership.listRecorded().find(({ id }) => id === worst?.sample.member);
   if (!member?.limit || standingSince === undefined || group.sample.phase !== "stable") return undefined;
   const since = Math.max(standingSince, membership.changes.at(-1)?.at ?? 0);
-  return { member, limit: member.limit, isOverdue: group.takenAt - since > measureLatestDrop(member.limit) };
+  const quietMs = group.takenAt - since;
+  return { member, limit: member.limit, quietMs, isOverdue: quietMs > measureLatestDrop(member.limit) };
 }
 
 /** Whether the owner of the worst partition has outlasted its limit. A client without such a limit does that even if it hangs. */
@@ -88,15 +137,34 @@ export function leavesBeforeDefault({ timeline: { membership }, group, standingS
   });
 }
 
+/** The user can see at once whether the program still runs, which Kafka shows only when it rejoins. */
+function describeDoubtfulDrop({ member, limit }: Drop): Text {
+  const fact = text("{0} left after its {1} of {2}, so it has crashed or is too slow.", ...listFigures(member, limit));
+  const library = findLibrary(member);
+  if (!library.unrecordedPollMs) return fact;
+  return joinSentences(
+    fact,
+    text(
+      "If it still runs, its handler probably blocks the event loop, or outlasts its {0}.",
+      nameLimit(library, "poll"),
+    ),
+  );
+}
+
 /** Why a slow handler can be neither shown nor ruled out; undefined if nothing points to one. */
 export function suspectSlowHandler(facts: CauseFacts): Text | undefined {
   const drop = findDrops(facts)[0] ?? findSlowRestart(facts);
-  if (drop)
-    return text(
-      "{0} left after its {1} of {2}, so it has crashed or is too slow.",
-      ...listFigures(drop.member, drop.limit),
-    );
+  if (drop) return describeDoubtfulDrop(drop);
   const owner = findOwner(facts);
+  const library = findLibrary(owner?.member);
+  const { unrecordedPollMs: ms } = library;
+  if (owner && ms && owner.quietMs <= measureLatestDrop({ kind: "poll", ms }))
+    return text(
+      "{0} stays in the group until its {1} runs out, which is {2} by default, so it may only be slow.",
+      nameMemberWithHost(owner.member),
+      nameLimit(library, "poll"),
+      duration(ms),
+    );
   return owner?.isOverdue === false
     ? text(
         "{0} has not been dropped at its {1} of {2} yet, so it may only be slow.",

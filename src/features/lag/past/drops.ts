@@ -9,6 +9,8 @@ const MAX_EARLY_MS = 5_000;
 /** For a short limit, these shares of it apply instead. */
 const MAX_LATE_SHARE = 0.5;
 const MAX_EARLY_SHARE = 0.1;
+/** A session counts from the last heartbeat. Clients send one every 3 s by default, and at least three in a session. */
+const HEARTBEAT_MS = 3_000;
 
 export interface Drop {
   readonly at: number;
@@ -46,8 +48,10 @@ export function listDrops({ changes }: Membership, since: number, until: number)
   return drops;
 }
 
-export const measureEarliestDrop = ({ ms }: Pick<HandlerLimit, "ms">): number =>
-  ms - Math.min(MAX_EARLY_MS, ms * MAX_EARLY_SHARE);
+export function measureEarliestDrop({ ms, kind }: Pick<HandlerLimit, "ms"> & Partial<HandlerLimit>): number {
+  const sinceHeartbeat = kind === "session" ? Math.min(HEARTBEAT_MS, ms / 3) : 0;
+  return ms - Math.max(sinceHeartbeat, Math.min(MAX_EARLY_MS, ms * MAX_EARLY_SHARE));
+}
 
 /** The time after which a member has left if it does not poll. */
 export const measureLatestDrop = ({ ms, graceMs = 0 }: HandlerLimit): number =>

@@ -25,13 +25,13 @@ const PAUSE_MS = 22_000;
 /** It is above the default poll timeout, which librdkafka compares it with. */
 const RAISED_MS = 600_000;
 const NEW_PROTOCOL = "group.protocol=consumer";
-const SHORT_SESSION: Readonly<Record<Client, string>> = {
+const SHORT_SESSION = {
   java: `session.timeout.ms=${SESSION_MS}`,
   librdkafka: `session.timeout.ms=${SESSION_MS}`,
   kafkajs: `sessionTimeout=${SESSION_MS}`,
   "franz-go": `kgo.SessionTimeout=${SESSION_MS}`,
 };
-const CLIENTS = Object.keys(SHORT_SESSION) as Client[];
+const CLIENTS = Object.keys(SHORT_SESSION) as (keyof typeof SHORT_SESSION)[];
 const SHORT_POLL = `max.poll.interval.ms=${POLL_MS}`;
 
 /** The settings and calls that a pattern's groups find in a sentence. */
@@ -234,6 +234,40 @@ describe("our own advice, applied to real clients,", () => {
       await eventually("the last commit", async () => (await look(name)).sample.partitions[0]?.committed === 3n);
       assert.equal(await hasLeave(name), false);
     });
+
+  /** Gives records to a consumer of aiokafka, and expects that it handles two of them without a leave. */
+  async function assertAiokafkaStays(settings: readonly string[]): Promise<void> {
+    const name = await createTopic();
+    const program = await joinGroup("aiokafka", name, settings);
+    await send(name, 3);
+    await program.reach(2);
+    assert.equal(await hasLeave(name), false);
+  }
+
+  it("keeps aiokafka in its group while its handler awaits for longer than its poll timeout", async () => {
+    const [name, work] = [await createTopic(), "work=17000"];
+    const program = await joinGroup("aiokafka", name, [work, "max_poll_interval_ms=15000"]);
+    await send(name, 9);
+    await program.reach(2);
+    await eventually("the third leave", async () => (await look(name)).sample.phase === "empty");
+    await program.kill();
+    const cause = await eventually(
+      "the cause",
+      async () => (await look(name)).cause,
+      (found) => found?.id === "time-limit",
+    );
+    await assertAiokafkaStays([work, `${extract(say(cause?.text), /outlasts its (\w+)/)}=${RAISED_MS}`]);
+  });
+
+  it("keeps aiokafka in its group once its handler no longer blocks the event loop", async () => {
+    const name = await createTopic();
+    // The past of a partition whose first record is unread is not known.
+    await send(name, 1);
+    await joinGroup("aiokafka", name, ["blocks", `work=${RAISED_MS}`]);
+    await send(name, 3);
+    await eventually("the hint", async () => say((await look(name)).checked?.text).includes("blocks the event loop"));
+    await assertAiokafkaStays(["work=15000"]);
+  });
 
   // It restarts the broker, so it is the last test.
   it("keeps a paused process of the consumer protocol in its group, with the broker's settings", async () => {

@@ -16,8 +16,10 @@ import type { KafkaServer } from "../../../../dev/servers/shared";
 import { eventually } from "../../../support/eventually";
 import { CONFLUENT_KAFKA } from "../../../systems/kafka/librdkafka";
 
-export type Client = "java" | "librdkafka" | "kafkajs" | "franz-go";
+export type Client = "java" | "librdkafka" | "kafkajs" | "franz-go" | "aiokafka";
 export type StartProgram = (client: Client, name: string, settings: readonly string[]) => Running;
+
+const AIOKAFKA = { folder: "python-aiokafka-1", packages: ["aiokafka==0.15.0"] };
 
 export class Running {
   readonly startedAt = Date.now();
@@ -57,15 +59,21 @@ export async function preparePrograms({ classPath, brokers }: KafkaServer): Prom
   const classes = await compileJava(LIBS, { name: "kafka-advised", folder: __dirname, jars });
   const path = [...jars.map((folder) => join(folder, "*")), classes].join(delimiter);
   const { command, env } = await python(CONFLUENT_KAFKA);
+  const { env: aiokafkaEnv } = await python(AIOKAFKA);
   const go = await buildGo("franz-advised", join(__dirname, "franz"));
   const commands: Readonly<Record<Client, () => readonly string[]>> = {
     java: () => [countedJava(), "-Xmx128m", ...QUICK_JVM, "-Dlog4j2.level=OFF", "-cp", path, "Advised"],
     librdkafka: () => [command, join(__dirname, "consumer.py")],
     kafkajs: () => [process.execPath, join(__dirname, "consumer.cjs")],
     "franz-go": () => [go],
+    aiokafka: () => [command, join(__dirname, "aiokafka_consumer.py")],
   };
   return (client, name, settings) => {
     const [program = "", ...options] = commands[client]();
-    return new Running(spawn(program, [...options, brokers.join(), name, ...settings], { env }));
+    return new Running(
+      spawn(program, [...options, brokers.join(), name, ...settings], {
+        env: client === "aiokafka" ? aiokafkaEnv : env,
+      }),
+    );
   };
 }
