@@ -100,6 +100,8 @@ export interface MemberChange {
 export interface PastMember {
   readonly id: string;
   readonly client: string;
+  /** True if its client ID looks like the default of Java's client, but is not. */
+  readonly imitatesJava?: boolean;
   readonly host: string;
   /** The `group.instance.id` of a static member. */
   readonly instanceId?: string;

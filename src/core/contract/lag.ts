@@ -312,6 +312,8 @@ export interface MemberSample {
   /** The `group.instance.id` of a static member. */
   readonly instanceId?: string;
   readonly clientId: string;
+  /** True if its client ID looks like the default of Java's client, but is not. */
+  readonly imitatesJava?: boolean;
   readonly host: string;
   /** The partitions that are assigned to the member, if the group's protocol reports them. */
   readonly assigned?: Assignment;

@@ -212,7 +212,6 @@ const KAFKA_GO_CLIENT_ID = /^(.+)@\S* \(github\.com\/segmentio\/kafka-go\)$/;
 const BY_CLIENT_ID: readonly (readonly [RegExp, ClientLibrary])[] = [
   [/^rdkafka$/, LIBRDKAFKA],
   [STREAMS_CLIENT_ID, KAFKA_STREAMS],
-  [/^consumer-.+-\d+$/, JAVA],
   [/^kafkajs$/, KAFKAJS],
   [/^kafka-python-/, KAFKA_PYTHON],
   [/^aiokafka-/, AIOKAFKA],
@@ -230,11 +229,42 @@ const BY_ASSIGNOR = new Map<unknown, ClientLibrary>([
   ["stream", KAFKA_STREAMS],
 ]);
 
-/** @param instanceId That of a static member, with which Java's default client ID ends instead of a number. */
-export function identifyLibrary(clientId: string, assignor?: unknown, instanceId?: string): ClientLibrary {
-  const found = BY_ASSIGNOR.get(assignor) ?? BY_CLIENT_ID.find(([pattern]) => pattern.test(clientId))?.[1];
-  const isStaticJava = instanceId && clientId.startsWith("consumer-") && clientId.endsWith(`-${instanceId}`);
-  return found ?? (isStaticJava ? JAVA : UNKNOWN);
+/** What a member shows of its library, besides its client ID. */
+export interface ClientSigns {
+  readonly assignor?: unknown;
+  /** That of a static member, with which Java's default client ID ends instead of a number. */
+  readonly instanceId?: string;
+  /** See `imitatesJava`. */
+  readonly imitatesJava?: boolean;
+}
+
+const hasJavaId = (clientId: string, instanceId?: string): boolean =>
+  /^consumer-.+-\d+$/.test(clientId) ||
+  (Boolean(instanceId) && clientId.startsWith("consumer-") && clientId.endsWith(`-${instanceId}`));
+
+export function identifyLibrary(clientId: string, signs: ClientSigns = {}): ClientLibrary {
+  const found = BY_ASSIGNOR.get(signs.assignor) ?? BY_CLIENT_ID.find(([pattern]) => pattern.test(clientId))?.[1];
+  return found ?? (hasJavaId(clientId, signs.instanceId) && !signs.imitatesJava ? JAVA : UNKNOWN);
+}
+
+/** How a member of a classic group has written its subscription. */
+export interface SubscriptionForm {
+  readonly version: number;
+  /** True if its user data has no bytes, rather than being null. */
+  readonly hasEmptyUserData: boolean;
+}
+
+/**
+ * Whether a client ID only looks like Java's default, `consumer-GROUP-NUMBER`. A Java client with that default writes at
+ * least version 1 of a subscription, and null if it has no user data. The clients of Python and librdkafka write no bytes.
+ */
+export function imitatesJava(
+  group: string,
+  { clientId, instanceId }: { readonly clientId: string; readonly instanceId?: string },
+  form: SubscriptionForm | undefined,
+): boolean {
+  if (!hasJavaId(clientId, instanceId)) return false;
+  return !clientId.startsWith(`consumer-${group}-`) || form?.version === 0 || form?.hasEmptyUserData === true;
 }
 
 export const isStreamsClient = (clientId: string): boolean => STREAMS_CLIENT_ID.test(clientId);

@@ -5,11 +5,11 @@ import { type ClientLibrary, identifyLibrary } from "../../core/frameworks/kafka
 import { type Text, text } from "../../core/text";
 
 export const findLibrary = (member: PastMember | undefined): ClientLibrary =>
-  identifyLibrary(member?.client ?? "", member?.assignor, member?.instanceId);
+  identifyLibrary(member?.client ?? "", member);
 
 /** The library of a group's present members. It is unknown if they use several. */
 export function findGroupLibrary({ members = [], assignor }: GroupSample): ClientLibrary {
-  const [library, other] = new Set(members.map((one) => identifyLibrary(one.clientId, assignor, one.instanceId)));
+  const [library, other] = new Set(members.map((one) => identifyLibrary(one.clientId, { ...one, assignor })));
   return library && !other ? library : findLibrary(undefined);
 }
 

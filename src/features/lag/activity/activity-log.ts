@@ -75,9 +75,18 @@ export class ActivityLog {
     if (!present || phase === "rebalancing" || phase === "unknown") return;
     const last = this.rosters.at(-1);
     const members = new Map(
-      present.map(({ id, clientId: client, host, assigned, instanceId }) => [
+      present.map(({ id, clientId: client, host, assigned, instanceId, imitatesJava }) => [
         id,
-        { ...last?.members.get(id), id, client, host, assigned, assignor, ...(instanceId && { instanceId }) },
+        {
+          ...last?.members.get(id),
+          id,
+          client,
+          host,
+          assigned,
+          assignor,
+          imitatesJava,
+          ...(instanceId && { instanceId }),
+        },
       ]),
     );
     const isSame =

@@ -32,9 +32,9 @@ export function listStays(rosters: readonly KnownRoster[], { members: present = 
       if (member) stay.member = { ...stay.member, ...member };
     }
   }
-  for (const { id, clientId: client, host, instanceId } of present) {
+  for (const { id, clientId: client, host, instanceId, imitatesJava } of present) {
     const stay = open.get(id);
-    if (stay) stay.member ??= { id, client, host, instanceId };
+    if (stay) stay.member ??= { id, client, host, instanceId, imitatesJava };
   }
   return stays;
 }

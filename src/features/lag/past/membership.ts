@@ -49,7 +49,7 @@ export class Membership {
     const seen = phase === "rebalancing" && !this.recorded && members?.length ? members : listed;
     const joined = before === 0 ? present : (seen?.filter(({ id }) => this.ids?.has(id) === false).length ?? 0);
     if (seen || !count) this.ids = seen && new Set(seen.map(({ id }) => id));
-    if (listed?.[0]) this.sampledLibrary = identifyLibrary(listed[0].clientId, assignor);
+    if (listed?.[0]) this.sampledLibrary = identifyLibrary(listed[0].clientId, { ...listed[0], assignor });
     if (!this.recorded && (listed || !count)) this.observeRoster(listed ?? [], at);
     if (count === before && !joined) return;
     this.changes.push({ at, count, joined });
@@ -168,7 +168,10 @@ export class Membership {
     const last = this.rosters.at(-1)?.members;
     if (last?.size === listed.length && listed.every(({ id }) => last.has(id))) return;
     const members = new Map(
-      listed.map(({ id, clientId, host, assigned }) => [id, { id, client: clientId, host, assigned }]),
+      listed.map(({ id, clientId: client, host, assigned, imitatesJava }) => [
+        id,
+        { id, client, host, assigned, imitatesJava },
+      ]),
     );
     this.rosters = [...this.rosters.slice(1 - MAX_ROSTERS), { at, members }];
   }

@@ -1,13 +1,13 @@
 // Finds the program behind each member of a connection's groups, and how each of those members has left.
 
 import { getRun, type Pause, type Period, type ProgramFacts, TOLERANCE_MS } from "../../../core/contract/programs";
-import { identifyLibrary } from "../../../core/frameworks/kafka-clients";
 import { matchMember, selectContained } from "../../programs/match-containers";
 import { type Join, type JoinMatch, matchJoins } from "../../programs/match-joins";
 import { listStays, type Stay } from "../activity/stays";
 import { listContainerStays } from "../containers/container-stays";
 import { LIMITS } from "../facts";
 import type { JudgedGroup } from "../judged";
+import { findLibrary } from "../member-library";
 import { isTooEarlyForDrop, listMemberPauses } from "./member-pauses";
 
 export interface OwnStay extends Stay, JoinMatch {
@@ -61,14 +61,14 @@ export function listOwnStays(
 }
 
 function toJoin({ joinedAt, leftAt, member }: Stay, knownSince: number): Join {
-  const { client = "", host = "", assignor, sessionMs } = member ?? {};
+  const { host = "", sessionMs } = member ?? {};
   return {
     at: joinedAt,
     seenAt: joinedAt ?? knownSince,
     leftAt,
     sessionMs,
     host,
-    runtime: identifyLibrary(client, assignor).runtime,
+    runtime: findLibrary(member).runtime,
   };
 }
 

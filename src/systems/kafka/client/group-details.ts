@@ -1,4 +1,5 @@
 import { Failure, isFailure, orFailure } from "../../../core/failure";
+import { imitatesJava, type SubscriptionForm } from "../../../core/frameworks/kafka-clients";
 import { text } from "../../../core/text";
 import type { Cluster } from "./cluster";
 import type { GroupListing } from "./groups";
@@ -24,6 +25,8 @@ export interface Member {
   /** The `group.instance.id` of a static member. */
   readonly instanceId?: string;
   readonly clientId: string;
+  /** See `imitatesJava`. */
+  readonly imitatesJava?: boolean;
   readonly host: string;
   readonly rack?: string;
   readonly epoch?: number;
@@ -88,7 +91,17 @@ function readDescribed(group: Fields, kind: Kind): Described {
   if (error) return { error, message: group.optionalString("errorMessage") };
   // Before version 6, a group that does not exist is reported as dead.
   const gone = group.string("groupState") === "Dead" && !group.list("members").length;
-  return gone ? { error: ErrorCode.GROUP_ID_NOT_FOUND } : { details: kind.read(group) };
+  return gone ? { error: ErrorCode.GROUP_ID_NOT_FOUND } : { details: markImitations(group, kind.read(group)) };
+}
+
+function markImitations(group: Fields, details: GroupDetails): GroupDetails {
+  const listed = group.list("members");
+  const members = details.members.map((member, index) => {
+    const fields = listed[index];
+    const form = fields?.has("memberMetadata") ? readSubscriptionForm(fields.bytes("memberMetadata")) : undefined;
+    return imitatesJava(group.string("groupId"), member, form) ? { ...member, imitatesJava: true } : member;
+  });
+  return { ...details, members };
 }
 
 const unknownType = (id: string, type: string): Failure =>
@@ -190,11 +203,17 @@ const readSubtopologies = (topology: Fields): ReadonlyMap<string, readonly strin
 
 /** The messages that consumers of the classic protocol exchange through the coordinator, which does not read them. */
 const SUBSCRIPTION = parseSchema("{version:int16,topics:[string]}");
+const SUBSCRIPTION_FORM = parseSchema("{version:int16,topics:[string],userDataLength:int32}");
 const ASSIGNMENT = parseSchema("{version:int16,topics:[{topic:string,partitions:[int32]}]}");
 
 /** The topics that a member subscribes to; undefined if the bytes have another format. */
 export function readSubscription(bytes: Uint8Array): readonly string[] | undefined {
   return bytes.length ? attempt(() => read(SUBSCRIPTION, bytes).strings("topics")) : undefined;
+}
+
+export function readSubscriptionForm(bytes: Uint8Array): SubscriptionForm | undefined {
+  const fields = bytes.length ? attempt(() => read(SUBSCRIPTION_FORM, bytes)) : undefined;
+  return fields && { version: fields.number("version"), hasEmptyUserData: fields.number("userDataLength") === 0 };
 }
 
 /**

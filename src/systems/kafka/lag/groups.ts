@@ -195,6 +195,7 @@ function memberSample(member: Member, details: GroupDetails, partitions: Partiti
     id,
     ...(instanceId === undefined ? {} : { instanceId }),
     clientId,
+    ...(member.imitatesJava && { imitatesJava: true }),
     host,
     ...(subscribed ? { subscribed } : {}),
     ...(epoch !== undefined && epoch < (details.epoch ?? 0) ? { isOutdated: true } : {}),

@@ -1,8 +1,9 @@
 // The records of `__consumer_offsets` that tell who is in a group.
 
 import type { Assignment, HandlerLimit, PastMember } from "../../../core/contract/lag-past";
-import { identifyLibrary } from "../../../core/frameworks/kafka-clients";
+import { identifyLibrary, imitatesJava } from "../../../core/frameworks/kafka-clients";
 import type { Decoded } from "../../../core/values/decoded";
+import { readSubscription, readSubscriptionForm } from "../client/group-details";
 import { GROUPS_TOPIC } from "../client/metadata";
 import type { LogRecord } from "../client/records/record-cursor";
 import { decodeInternal } from "../records/internal-topics";
@@ -34,11 +35,11 @@ export const MEMBER_TYPES: ReadonlySet<number> = new Set([ROSTER, ...GROUP, ...M
 export function readMemberRecord(record: Pick<LogRecord, "key" | "value">): MemberRecord | undefined {
   const type = record.key?.[0] === 0 ? record.key[1] : undefined;
   if (type === undefined || !MEMBER_TYPES.has(type)) return undefined;
-  const { key, value } = decodeInternal(GROUPS_TOPIC, record);
+  const { key, value } = decodeInternal(GROUPS_TOPIC, record, true);
   const group = String(getField(key, "group") ?? getField(key, "groupId"));
   const id = String(getField(key, "memberId"));
   if (MEMBER.includes(type))
-    return value === null ? { group, is: "left", id } : { group, is: "member", member: toMember(id, value) };
+    return value === null ? { group, is: "left", id } : { group, is: "member", member: toMember(group, id, value) };
   if (ASSIGNMENT.includes(type)) {
     const isFirst = Number(getField(value, "previousMemberEpoch")) <= 0 && Number(getField(value, "memberEpoch")) >= 0;
     return value === null ? undefined : { group, is: "assignment", id, isFirst };
@@ -46,7 +47,7 @@ export function readMemberRecord(record: Pick<LogRecord, "key" | "value">): Memb
   if (value === null) return { group, is: "deleted" };
   if (type !== ROSTER) return undefined;
   const members = getList(value, "members").map((member) =>
-    toMember(String(getField(member, "memberId")), member, getField(value, "protocol")),
+    toMember(group, String(getField(member, "memberId")), member, getField(value, "protocol")),
   );
   return { group, is: "roster", members, generation: Number(getField(value, "generation")) };
 }
@@ -54,15 +55,19 @@ export function readMemberRecord(record: Pick<LogRecord, "key" | "value">): Memb
 export const listMembers = (record: MemberRecord): readonly LoggedMember[] =>
   record.is === "roster" ? record.members : record.is === "member" ? [record.member] : [];
 
-function toMember(id: string, fields: Decoded, assignor?: Decoded): LoggedMember {
-  const topics = [...getList(fields, "subscription"), ...getList(fields, "subscribedTopicNames")].map(String);
+function toMember(group: string, id: string, fields: Decoded, assignor?: Decoded): LoggedMember {
+  const subscription = getField(fields, "subscription");
+  const bytes = subscription instanceof Uint8Array ? subscription : new Uint8Array();
+  const topics = [...(readSubscription(bytes) ?? []), ...getList(fields, "subscribedTopicNames")].map(String);
   const hasOtherTopics = !topics.length || Boolean(getField(fields, "subscribedTopicRegex"));
   const host = String(getField(fields, "clientHost")).replace(/^\//, "");
   const instanceId = findInstanceId(fields);
+  const client = String(getField(fields, "clientId"));
   return {
     id,
     ...(instanceId && { instanceId }),
-    client: String(getField(fields, "clientId")),
+    client,
+    ...(imitatesJava(group, { clientId: client, instanceId }, readSubscriptionForm(bytes)) && { imitatesJava: true }),
     host,
     limit: findLimit(fields, assignor),
     topics,
@@ -88,7 +93,7 @@ const BROKER_SESSION_MS = 45_000;
 function findLimit(fields: Decoded, assignor: Decoded | undefined): HandlerLimit | undefined {
   const session = Number(getField(fields, "sessionTimeout") ?? BROKER_SESSION_MS);
   const client = String(getField(fields, "clientId"));
-  const { handlerLimit } = identifyLibrary(client, assignor);
+  const { handlerLimit } = identifyLibrary(client, { assignor });
   if (handlerLimit === "session") return { kind: "session", ms: session };
   const ms = Number(getField(fields, "rebalanceTimeout") ?? getField(fields, "rebalanceTimeoutMs"));
   if (!(ms > 0) || handlerLimit === "none") return undefined;

@@ -35,25 +35,36 @@ const TOPICS: ReadonlyMap<string, ReadonlyMap<number, RecordKind>> = new Map(
 
 export const isInternalTopic = (topic: string): boolean => TOPICS.has(topic);
 
-/** Decodes a record of an internal topic. Keys and values begin with the numbers of their kind and version. */
+/**
+ * Decodes a record of an internal topic. Keys and values begin with the numbers of their kind and version.
+ * @param keepsSubscriptions whether the subscription of a classic member stays bytes, instead of becoming its topics
+ */
 export function decodeInternal(
   topic: string,
   record: { readonly key: Uint8Array | null; readonly value: Uint8Array | null },
+  keepsSubscriptions = false,
 ): { readonly key: Decoded; readonly value: Decoded } {
   const { id, rest: key } = numbered(record.key ?? new Uint8Array());
   const kind = TOPICS.get(topic)?.get(id);
   if (!kind) throw new DecodeError(text("Records of type {0} are not supported.", id), 0);
   const fields = decodeFields(kind, read(kind.key, key, { version: 0, flexible: false }));
-  return { key: new Map<Decoded, Decoded>([["type", kind.name], ...fields]), value: decodeValue(kind, record.value) };
+  return {
+    key: new Map<Decoded, Decoded>([["type", kind.name], ...fields]),
+    value: decodeValue(kind, record.value, keepsSubscriptions),
+  };
 }
 
 /** Something that was deleted has no value. */
-function decodeValue(kind: RecordKind, value: Uint8Array | null): Decoded {
+function decodeValue(kind: RecordKind, value: Uint8Array | null, keepsSubscriptions: boolean): Decoded {
   if (value === null) return null;
   const { id: version, rest } = numbered(value);
   if (version < 0 || version > kind.highest)
     throw new DecodeError(text("Version {0} of this record is not supported.", version), 0);
-  return decodeFields(kind, read(kind.value, rest, { version, flexible: version >= kind.flexible }));
+  return decodeFields(
+    kind,
+    read(kind.value, rest, { version, flexible: version >= kind.flexible }),
+    keepsSubscriptions,
+  );
 }
 
 function numbered(bytes: Uint8Array): { readonly id: number; readonly rest: Uint8Array } {
@@ -74,15 +85,22 @@ function read(notation: string, bytes: Uint8Array, layout: Layout): Struct {
   }
 }
 
-function decodeFields(kind: RecordKind, struct: Struct, protocol = struct.protocolType): Map<Decoded, Decoded> {
+function decodeFields(
+  kind: RecordKind,
+  struct: Struct,
+  keepsSubscriptions = false,
+  protocol = struct.protocolType,
+): Map<Decoded, Decoded> {
   const decodeField = (name: string, value: Value): Decoded => {
     if (value === null || typeof value === "boolean" || typeof value === "string") return value;
     if (typeof value === "number") return enumNames(kind, name)[value] ?? value;
     if (typeof value === "bigint" && /timestamp/i.test(name)) return value < 0n ? null : isoTime(value, 3);
     if (typeof value === "bigint") return exactInteger(value);
+    if (value instanceof Uint8Array && keepsSubscriptions && name === "subscription" && protocol === "consumer")
+      return value;
     if (value instanceof Uint8Array) return (protocol === "consumer" && memberBytes(name, value)) || value;
     if (isList(value)) return value.map((item) => decodeField(name, item));
-    return isStruct(value) ? decodeFields(kind, value, protocol) : null;
+    return isStruct(value) ? decodeFields(kind, value, keepsSubscriptions, protocol) : null;
   };
   return new Map(Object.entries(struct).map(([name, value]) => [name, decodeField(name, value)]));
 }

@@ -10,6 +10,7 @@ import { LIBS } from "../../../../dev/servers/folders";
 import { type KafkaStart, startKafka, stopKafka } from "../../../../dev/servers/kafka";
 import { freePort } from "../../../../dev/servers/process";
 import type { Session } from "../../../../src/core/contract/system";
+import { findGroupLibrary } from "../../../../src/features/lag/member-library";
 import { markPrograms } from "../../../../src/features/lag/programs/mark-programs";
 import { eventually } from "../../../support/eventually";
 import { say } from "../../../support/session";
@@ -177,6 +178,19 @@ describe("our own advice, applied to real clients,", () => {
         extract((await readRemark(name, "older-records")) ?? "", /unless it has (.+?)\.( After|$)/)[0] ?? "";
       assert.deepEqual(skipping.offsets, []);
       await (await joinGroup(client, other, [earliest])).reach(0);
+    });
+
+  for (const [client, setting, library] of [
+    ["java", "client.id", "Java"],
+    ["librdkafka", "client.id", undefined],
+    ["aiokafka", "client_id", undefined],
+  ] as const)
+    it(`names ${library ? "a" : "no"} setting of Java for ${client} with a client ID like Java's`, async () => {
+      const name = await createTopic();
+      await send(name, 3);
+      await joinGroup(client, name, [`${setting}=consumer-${name}-1`]);
+      assert.equal(findGroupLibrary((await look(name)).sample).name, library);
+      assert.equal((await readRemark(name, "older-records"))?.includes("auto.offset.reset"), library !== undefined);
     });
 
   const listStreamsSettings = () => [`state.dir=${join(start.dir, "streams")}`, SHORT_SESSION.java];
