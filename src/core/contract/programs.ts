@@ -159,6 +159,9 @@ export interface PauseNote {
 /** How far the time of an event in the editor may differ from that of the server or of a sample. */
 export const TOLERANCE_MS = 2_000;
 
+/** The time that a running program may take for one piece of work: to join, get a record and commit it, or to hold a lock. */
+export const MAX_WORK_MS = 20_000;
+
 export const listRuns = (programs: readonly Program[]): readonly DebugRun[] => programs.flatMap(({ run }) => run ?? []);
 
 export const listContainers = (programs: readonly Program[]): readonly ContainerRun[] =>

@@ -1,6 +1,9 @@
 // The table of Kafka's client libraries: how to recognize each, how it behaves by default, and what it calls its settings.
 // Causes, remarks and pauses ask this table, and name no client themselves. Each entry names the source of its facts.
 
+/** Kafka's default session timeout: that of Java and librdkafka, and the one that a broker sets in the newer protocols. */
+export const DEFAULT_SESSION_MS = 45_000;
+
 /** Whatever is absent is unknown, or does not exist in that library. */
 export interface ClientLibrary {
   readonly name?: string;

@@ -1,4 +1,5 @@
 import type { GroupSample, MemberSample, PartitionSample } from "../../core/contract/lag";
+import { DEFAULT_SESSION_MS } from "../../core/frameworks/kafka-clients";
 import { count, duration, type Figure, type Text, text } from "../../core/text";
 import { MAX_DATE_MS, MINUTE_MS, SECOND_MS } from "../../core/time-units";
 import type { GroupHistory } from "./history";
@@ -222,7 +223,7 @@ export const LIMITS = {
   /** How long a partition may have no owner between two steps of a rebalance. */
   settle: 30 * SECOND_MS,
   /** How long a dead member stays in its group: Kafka's default `session.timeout.ms`. */
-  session: 45 * SECOND_MS,
+  session: DEFAULT_SESSION_MS,
   /** How long a consumer may take to notice a new partition: Kafka's default `metadata.max.age.ms`. */
   discovery: 5 * MINUTE_MS,
   /** How long after its start a group that has lost its members again counts as restarting, not as a leftover. */

@@ -7,6 +7,7 @@ import {
   type RunNetwork,
   TOLERANCE_MS,
 } from "../../core/contract/programs";
+import { DEFAULT_SESSION_MS } from "../../core/frameworks/kafka-clients";
 import type { Join, JoinMatch } from "./match-joins";
 import { matchPort, normalizeHost, parseEndpoint } from "./match-ports";
 
@@ -15,8 +16,7 @@ export type Contained = Program & { readonly container: ContainerRun };
 
 /** A sample may first show a client this long after its container has exited. */
 const MAX_SIGHTING_DELAY_MS = 10_000;
-/** Kafka's default session, and the time that the rebalance after its end may take. */
-const SESSION_MS = 45_000;
+/** The time that the rebalance after the end of a session may take. */
 const MAX_REBALANCE_MS = 30_000;
 /** A shorter host name, such as `app`, may be part of a client's name by chance. Docker's default has 12 characters. */
 const MIN_HOSTNAME_LENGTH = 6;
@@ -93,7 +93,7 @@ function isClientAddress(host: string, { address, prefixLength, gateway }: RunNe
 /** A member outlives its container only until its session ends. */
 function mayHaveEndedWith(
   { to = Infinity }: ContainerRun,
-  { leftAt, sessionMs = SESSION_MS }: Join,
+  { leftAt, sessionMs = DEFAULT_SESSION_MS }: Join,
   now: number,
 ): boolean {
   return (leftAt ?? now) <= to + sessionMs + MAX_REBALANCE_MS;

@@ -4,6 +4,7 @@ import type { PartitionSample } from "../../../core/contract/lag";
 import {
   getRun,
   listPauses,
+  MAX_WORK_MS,
   measurePauses,
   type Pause,
   type Period,
@@ -19,9 +20,6 @@ export interface Wait extends Period {
 export type Excuse =
   | { readonly kind: "pause"; readonly stay: OwnStay; readonly run: ProgramRun; readonly pause: Pause }
   | { readonly kind: "stop" };
-
-/** The time that a running program may take to join, get a record and commit it. */
-export const MAX_WORK_MS = 20_000;
 
 /** The members that could have read the records, or else the last one before them. */
 export function listInvolved(stays: readonly OwnStay[], { from, to, partition }: Wait): readonly OwnStay[] {

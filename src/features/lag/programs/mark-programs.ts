@@ -6,6 +6,7 @@ import {
   listNeighbors,
   listPauses,
   listRuns,
+  MAX_WORK_MS,
   type PauseNote,
   type Period,
   type ProgramFacts,
@@ -20,7 +21,7 @@ import { isLowerBound } from "../facts";
 import { JudgedGroup, type JudgedPartition } from "../judged";
 import type { LagEvent } from "../past/story";
 import { type GroupLag, type LagSnapshot, STANDING, type VerdictState } from "../snapshot";
-import { type Excuse, excuseWait, listInvolved, MAX_WORK_MS, type Wait } from "./excuse-wait";
+import { type Excuse, excuseWait, listInvolved, type Wait } from "./excuse-wait";
 import { getHeld, listOwnStays, type OwnStay } from "./own-stays";
 import { noteOwnPause } from "./pause-words";
 

@@ -2,6 +2,7 @@
 import {
   type ContainerRun,
   listNeighbors,
+  MAX_WORK_MS,
   type Program,
   type ProgramMatch,
   TOLERANCE_MS,
@@ -16,9 +17,6 @@ export interface HolderExit {
   /** False if the holder is unknown. */
   readonly isCertain: boolean;
 }
-
-/** A crash of an unknown client is mentioned only this soon after the hold has begun. */
-const MAX_WORK_MS = 20_000;
 
 /** @param hold Its `from` may be later than the true start. */
 export function findHolderExit(
@@ -35,6 +33,7 @@ export function findHolderExit(
   if (match && !holder) return undefined;
   // The start of a hold is known only to the second, so it may be that of the holder's previous run.
   const mayBeHolder = ({ id }: ContainerRun) => !holder || id === holder.id;
+  // A crash of an unknown client is mentioned only if it came soon after the hold had begun.
   const isDuring = ({ to = Infinity }: ContainerRun) => from - TOLERANCE_MS <= to && to <= from + MAX_WORK_MS;
   const run = listNeighbors(programs).find(
     (one) => hasCrashed(one) && mayBeHolder(one) && one.from <= from && one !== holder && isDuring(one),

@@ -4,6 +4,7 @@ import {
   getRun,
   listAllRuns,
   listPauses,
+  MAX_WORK_MS,
   measurePauses,
   type PauseNote,
   type Period,
@@ -20,9 +21,6 @@ import { type Holder, isHeldUp, type LockSnapshot, type LockStatus } from "../sn
 import { adviseOnPause, selectHolderPauses } from "./excuse-findings";
 import { findHolderExit } from "./lock-exits";
 import type { RecordedClients } from "./recorded-clients";
-
-/** The time for which a hold may have lasted outside of pauses, and still count as a short one. */
-const MAX_WORK_MS = 20_000;
 
 /** The latest hold of a lock. `to` is absent while it lasts. */
 interface LatestHold {

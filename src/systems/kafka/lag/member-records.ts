@@ -1,7 +1,7 @@
 // The records of `__consumer_offsets` that tell who is in a group.
 
 import type { Assignment, HandlerLimit, PastMember } from "../../../core/contract/lag-past";
-import { identifyLibrary, imitatesJava } from "../../../core/frameworks/kafka-clients";
+import { DEFAULT_SESSION_MS, identifyLibrary, imitatesJava } from "../../../core/frameworks/kafka-clients";
 import type { Decoded } from "../../../core/values/decoded";
 import { readSubscription, readSubscriptionForm } from "../client/group-details";
 import { GROUPS_TOPIC } from "../client/metadata";
@@ -86,12 +86,9 @@ const toAssignment = (member: Decoded): Assignment =>
     partitions: getList(one, "partitions").map(Number),
   }));
 
-/** In the newer protocols, the broker sets the session timeout. This is its default. */
-const BROKER_SESSION_MS = 45_000;
-
 /** Java and librdkafka send their `max.poll.interval.ms` as the rebalance timeout. */
 function findLimit(fields: Decoded, assignor: Decoded | undefined): HandlerLimit | undefined {
-  const session = Number(getField(fields, "sessionTimeout") ?? BROKER_SESSION_MS);
+  const session = Number(getField(fields, "sessionTimeout") ?? DEFAULT_SESSION_MS);
   const client = String(getField(fields, "clientId"));
   const { handlerLimit } = identifyLibrary(client, { assignor });
   if (handlerLimit === "session") return { kind: "session", ms: session };
