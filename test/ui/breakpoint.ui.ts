@@ -138,13 +138,14 @@ describe("a breakpoint beside a program that really hangs", () => {
     await locks.selectTab("Recording");
     await locks.open("lock:invoice");
     await locks.says(/node billing\.js · PID \d+ still used it.*Renew it in time/s);
+    assert.doesNotMatch((await locks.details.textContent()) ?? "", /labels paused/);
     await workbench.picture("breakpoint-lock-other");
     await locks.row("lock:depot:oslo").locator("td:not(.check-cell)").first().click();
-    await locks.says(/labels has been paused at handler\.js:6 for .*Its lock has expired meanwhile\./);
+    await locks.says(/labels has been paused at handler\.js:6 for .*Its lock expired during the pause\./);
     await workbench.runCommand("Debug: Continue");
     await locks.row("lock:depot:oslo").getByRole("img", { name: "Paused · Expired in use" }).waitFor();
     await locks.says(
-      /labels was paused at handler\.js:6 for .*Its lock has expired meanwhile\..*labels continued after/s,
+      /labels was paused at handler\.js:6 for .*Its lock expired during the pause\..*labels continued after/s,
     );
     assert.doesNotMatch(await readDetails(), /Renew it in time/);
     await locks.frame.locator(".heading-facts").getByText("1 expired in use").waitFor();

@@ -48,7 +48,7 @@ describe("a lock that expires in a recording", () => {
     assert.deepEqual(listHoldProblems({ findings }), []);
     assert.equal(
       inEnglish(findings[0]?.pause?.text ?? assert.fail()),
-      "labels was paused at handler.js:31 for 45 s. Its lock has expired meanwhile.",
+      "labels was paused at handler.js:31 for 45 s. Its lock expired during the pause.",
     );
     assert.equal(listHoldProblems(recording).length, 1);
   });

@@ -79,7 +79,7 @@ function noteOwnPause(delay: Delay, rule: string, clients: RecordedClients, now:
     return { kind: "own", text: joinSentences(sentence, text("Others have waited for its lock meanwhile.")), pause };
   return {
     kind: "own",
-    text: joinSentences(sentence, text("Its lock has expired meanwhile.")),
+    text: joinSentences(sentence, text("Its lock expired during the pause.")),
     advice: adviseOnPause(run),
     pause,
   };

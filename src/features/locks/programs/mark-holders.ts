@@ -122,7 +122,9 @@ function noteOwnPause({ match, from, after = from, to, hasExpired }: LatestHold,
     return isShort ? { kind: "own", text: joinSentences(sentence, holds), pause } : undefined;
   }
   if (to > (pause.to ?? now) + TOLERANCE_MS || now - (pause.to ?? now) > MAX_WORK_MS) return undefined;
-  const expired = match.isProbable ? text("This lock has expired meanwhile.") : text("Its lock has expired meanwhile.");
+  const expired = match.isProbable
+    ? text("This lock expired during the pause.")
+    : text("Its lock expired during the pause.");
   return { kind: "own", text: joinSentences(sentence, expired), advice: adviseOnPause(run), pause };
 }
 

@@ -123,7 +123,7 @@ describe("a lock under a real debugger", () => {
         await session.request("continue", { threadId });
         assert.deepEqual(await judge("labels", "lock-expired-in-use"), {
           isGray: true,
-          note: `${held} was paused at ${line} for N s. Its lock has expired meanwhile.`,
+          note: `${held} was paused at ${line} for N s. Its lock expired during the pause.`,
         });
         assert.deepEqual(await judge("billing", "lock-expired-in-use"), { isGray: false, note: undefined });
         // The ID shows that the process was not guessed from its start. This java-debug names none at a launch.

@@ -1,4 +1,4 @@
-import type { Program } from "../../../../core/contract/programs";
+import type { Program, ProgramMatch } from "../../../../core/contract/programs";
 import { clockFormat, count, plural, type Text, text } from "../../../../core/text";
 import { abbreviateNames } from "../../../../core/wording/abbreviate-names";
 import { findHolderExit, selectRelatedRuns } from "../../../../features/locks/programs/lock-exits";
@@ -27,6 +27,12 @@ interface Surroundings {
   readonly programs?: readonly Program[];
   readonly clients?: RecordedClients;
   readonly isRunning?: boolean;
+}
+
+/** If one known program alone has used a lock, the pause of another among its events would look like their cause. */
+function selectDebugged(programs: readonly Program[], onlyUser: ProgramMatch | undefined): readonly Program[] {
+  const pid = onlyUser?.isProbable === false ? onlyUser.program.process?.pid : undefined;
+  return pid === undefined ? programs : programs.filter(({ process }) => !process || process.pid === pid);
 }
 
 /** The details of a recorded lock: its findings, its timeline and the evidence. A pattern shows those of its worst lock. */
@@ -60,7 +66,11 @@ export function writeRecordedDetails(
   const own = listOwnContainers(timeline, clients);
   const untilNow = { ...period, to: lock.latestHold?.to === undefined ? recording.until : period.to };
   const ofPrograms = [
-    ...writeProgramEvents(programs, period, write),
+    ...writeProgramEvents(
+      selectDebugged(programs, timeline?.lanes.length === 1 ? clients?.find(lock.latestHold?.client) : undefined),
+      period,
+      write,
+    ),
     ...writeContainerEvents(selectRelatedRuns(own, programs), untilNow, write),
   ];
   const holder = clients?.findHolder(lock);

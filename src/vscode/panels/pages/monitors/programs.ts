@@ -30,9 +30,10 @@ const toButton = ({ from, line }: Pause): NextStep["button"] =>
     ? { id: PROGRAM_ACTIONS.openPause, label: text("Open {0}", formatLine(line)), row: `${from}` }
     : undefined;
 
+/** A link follows a sentence that has just named the line, so it does not repeat it. */
 function toLink(pause: Pause, write: TableWriter): Pick<Sentence, "link"> {
-  const { id, label, row = "" } = toButton(pause) ?? {};
-  return id && label ? { link: { label: write.say(label), action: id, row } } : {};
+  const { id, row = "" } = toButton(pause) ?? {};
+  return id ? { link: { label: write.say(text("Go to Line")), action: id, row } } : {};
 }
 
 /** A pause in the place of the verdict that it explains. */
