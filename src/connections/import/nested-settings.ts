@@ -20,7 +20,9 @@ export async function importJsonSettings(file: string, context: ImportContext): 
 
 export async function importYamlSettings(file: string, context: ImportContext): Promise<void> {
   if (!context.isChosen && !SETTINGS_FILE.test(relative(context.root ?? "", file))) return;
-  const documents = await context.peek(file, (content) =>
+  // A file that is named after a system is meant for us, so the user learns why it cannot be read.
+  const read = OWN_FILE.test(basename(file)) ? context.load : context.peek;
+  const documents = await read(file, (content) =>
     SYSTEM_NAME.test(`${basename(file)} ${content}`) && !isComposeLike(content) ? yamlDocuments(content) : [],
   );
   for (const properties of documents ?? []) await importSettings(file, properties, context);

@@ -134,6 +134,16 @@ describe("the servers of a project", () => {
       assert.deepEqual([selected, skipped], [expected, []]);
     });
 
+  it("says why a file with the name of a system cannot be read", async () => {
+    for (const [content, line] of [
+      ["```yml\naddress: [localhost:6380]\n```", 1],
+      ["address: [localhost:6380]\npassword:\u00a0pw\n", 2],
+    ] as const) {
+      const { skipped } = await importProject({ "config/redis.yml": content });
+      assert.deepEqual(skipped, [`${join("config", "redis.yml")}: Invalid YAML in line ${line}.`]);
+    }
+  });
+
   it("says why a chosen file cannot be read", async () => {
     const { skipped } = await importProject({ "a.yml": "redis: [" }, {}, { isChosen: true });
     assert.deepEqual(skipped, ["a.yml: Invalid YAML in line 1."]);
