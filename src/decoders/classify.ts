@@ -125,6 +125,12 @@ const TWO_READINGS = text(
 export const explainSecondReading = (bytes: Uint8Array, { flags }: ValueSource): Text | undefined =>
   hasTwoReadings(bytes, flags) ? TWO_READINGS : undefined;
 
+/** Like `explainSecondReading` for a value that is shown by itself, with the other number. */
+export const showSecondReading = (bytes: Uint8Array, { flags }: ValueSource): Text | undefined =>
+  hasTwoReadings(bytes, flags)
+    ? text("If Java wrote this, it is the Long {0}", `${BigInt(`0x${Buffer.from(bytes).toString("hex")}`)}`)
+    : undefined;
+
 /** Whether decoding shows nothing that the bytes do not spell out. */
 export const isPlain = (found: ValueClass): boolean => found === "text" || found === "json";
 

@@ -26,6 +26,7 @@ export function explainAssumptions(
   const remarks = table.listRemarks?.().filter(({ isGap }) => !isGap) ?? [];
   return joinHints([
     ...used.map(({ name }) => explainNamesake(name, listColumnNames(table))),
+    ...used.map((column) => explainDurationUnit(table, column)),
     ...selectRemarks(remarks, used, table.decimal),
   ]);
 }
@@ -54,6 +55,13 @@ function listUsedColumns(
       ? []
       : { name: names[column] ?? "", asNumber };
   });
+}
+
+/** Names the unit of pandas' durations, which are plain numbers: `took < 60` may have meant seconds. */
+function explainDurationUnit(table: RemarkedTable, { name, asNumber }: UsedColumn): Text | undefined {
+  const type = table.columns[listColumnNames(table).indexOf(name)]?.type ?? "";
+  const unit = asNumber === undefined ? undefined : /^duration\[(\w+)\]$/.exec(type)?.[1];
+  return unit === undefined ? undefined : text("The durations in “{0}” are numbers in the unit {1}.", name, unit);
 }
 
 /**

@@ -51,6 +51,24 @@ async function summarize(data: string | Contents, query?: Query): Promise<string
 const writeLines = (length: number, line: (row: number) => string): string =>
   Array.from({ length }, (_, at) => `${line(at + 1)}\n`).join("");
 
+describe("a column without a value of the operand's kind", () => {
+  const FILES = { csv: "id,total\n1,BOI=\n2,B9A=", "JSON lines": '{"total":"BOI="}\n{"total":"B9A="}\n' };
+
+  for (const [format, data] of Object.entries(FILES))
+    for (const operator of [">", "="])
+      it(`has a hint with one of its values: ${operator} in ${format}`, async () =>
+        assert.equal(
+          await summarize(data, { expression: `total ${operator} 10` }),
+          '0 “total” has values that cannot be compared with “10”, such as "BOI=".',
+        ));
+
+  it("has no hint if a shortcut has compared another value", async () => {
+    for (const data of ["id,total\n1,n/a\n2,5", '{"total":"n/a"}\n{"total":5}\n'])
+      for (const expression of ["total > 10", "total = 10", "total = paid"])
+        assert.equal(await summarize(data, { expression }), "0", expression);
+  });
+});
+
 describe("the number format of delimited text", () => {
   const GERMAN = "Stadt;Menge;Preis\nBonn;1.200;12,50\nBonn;950;3,10\nUlm;2.500;7,00";
 

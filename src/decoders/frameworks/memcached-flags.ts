@@ -46,8 +46,11 @@ function readJavaDate(reader: Reader): Decoded {
   return date.toISOString();
 }
 
+const [DIGIT_ZERO, DIGIT_ONE] = [0x30, 0x31];
+
 /** The type in the second byte is that of spymemcached and xmemcached; Enyim adds 0x100 to .NET's `TypeCode`. */
 const SCALARS = new Map<number, FlaggedScalar>([
+  [0x100, java("boolean", 1, (reader) => reader.uint8() === DIGIT_ONE)],
   [0x200, java("int32", 4, (reader) => reader.int32())],
   [0x300, java("int64", 8, (reader) => reader.int64())],
   [0x400, java("int64", 8, readJavaDate)],
@@ -67,11 +70,14 @@ const SCALARS = new Map<number, FlaggedScalar>([
 export function findScalar(bytes: Uint8Array, flags: number): FlaggedScalar | undefined {
   const scalar = SCALARS.get(flags);
   if (!scalar || bytes.length > scalar.length) return undefined;
+  // Java's clients and php-memcache write a Boolean as a digit.
+  if (flags === BOOLEAN) return bytes[0] === DIGIT_ZERO || bytes[0] === DIGIT_ONE ? scalar : undefined;
   if (!scalar.isPacked) return bytes.length === scalar.length ? scalar : undefined;
   return (flags === LONG || flags === DOUBLE) && isDigits(bytes) ? undefined : scalar;
 }
 
-/** The flags that php-memcache shares with Java's clients. It writes these numbers as digits. */
+/** The flags that php-memcache shares with Java's clients. It writes these values as digits. */
+const BOOLEAN = 0x100;
 const LONG = 0x300;
 const DOUBLE = 0x700;
 

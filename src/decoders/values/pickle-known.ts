@@ -1,5 +1,6 @@
 import { formatUuid } from "../../core/binary/uuid";
 import { Decimal, type Decoded, Tagged } from "../../core/values/decoded";
+import { readNumpyScalar } from "./pickle-numpy";
 import { formatZone } from "./pickle-zones";
 
 /** Subclasses of `dict` that are no more than that to a reader. */
@@ -16,7 +17,7 @@ const set =
   ([items = []]) =>
     Array.isArray(items) ? new Tagged(kind, items) : undefined;
 
-/** What calls of Python's own library give, as far as that is plain. */
+/** What calls of Python's own library and of NumPy give, as far as that is plain. */
 export const KNOWN: ReadonlyMap<string, Known> = new Map<string, Known>([
   ["datetime.datetime", dateTime],
   ["datetime.date", ([bytes]) => date(binary(bytes))],
@@ -33,6 +34,10 @@ export const KNOWN: ReadonlyMap<string, Known> = new Map<string, Known>([
   ["collections.Counter", ([counts]) => (counts instanceof Map ? counts : undefined)],
   ["collections.deque", ([items]) => (Array.isArray(items) ? items : [])],
   ["_codecs.encode", ([text]) => (typeof text === "string" ? Buffer.from(text, "latin1") : undefined)],
+  ...["numpy.core", "numpy._core"].map((module): [string, Known] => [
+    `${module}.multiarray.scalar`,
+    ([dtype, bytes]) => readNumpyScalar(dtype, binary(bytes)),
+  ]),
   ...["builtins", "__builtin__"].flatMap((module): [string, Known][] => [
     [`${module}.set`, set("set")],
     [`${module}.frozenset`, set("frozenset")],

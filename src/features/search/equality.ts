@@ -15,6 +15,7 @@ import { listEqualCandidates } from "./candidates";
 import { type TimeOperand, timeIn, timeOperand } from "./compare-times";
 import type { Outline } from "./condition";
 import { type Field, isWholeKey } from "./fields";
+import { listPrintableNumbers } from "./forms/binary-numbers";
 import { compileEqualForms, type EqualForms } from "./forms/equal-forms";
 import { markForm } from "./forms/mark";
 import { parsePrinted } from "./forms/parse-printed";
@@ -184,9 +185,13 @@ class EqualityTest {
   private isComparable(value: Decoded, actual: string): boolean {
     const { wanted } = this;
     if (wanted.testPrinted || wanted.constant === null || wanted.readings.includes(actual)) return true;
+    if (!wanted.isQuoted && wanted.constant !== undefined) return /^(?:true|false)$/i.test(actual);
     // A whole key or value, such as a session among counters, is often of another kind without hiding a match.
     if (this.isWhole) return !(wanted.isNumber && value instanceof Uint8Array);
     if (value instanceof Map) return false;
+    // Jackson writes a date as `[2026, 3, 4]`.
+    const wantsDate = (wanted.time || wanted.isTimeLike) && !wanted.isNumber;
+    if (wantsDate && typeOf(value) === "number") return timeIn(actual) !== undefined;
     return !(wanted.isNumber && wanted.readsTextAsNumber) || isNumber(actual) || timeIn(actual) !== undefined;
   }
 
@@ -262,7 +267,9 @@ function compileLiteral(field: Field, wanted: Wanted): ValueFinder["next"] {
   const isPlainNumber = hasOneReading(wanted) && wanted.isNumber && !mayBeTime(wanted);
   const spellings = isPlainNumber ? listSpellings(wanted.text) : undefined;
   if (!spellings && !hasToOccur(wanted)) return undefined;
-  return wanted.forms.compileLiteral(isWholeKey(field), spellings);
+  // `trackMixedNumbers` has to meet the records whose bytes are the number, even if they are read as text.
+  const binary = spellings && (field.isWhole || field.part === "headers") ? listPrintableNumbers(wanted.text) : [];
+  return wanted.forms.compileLiteral(isWholeKey(field), [...(spellings ?? []), ...binary]);
 }
 
 function outlineEquality(wanted: Wanted): Outline {

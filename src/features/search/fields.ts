@@ -15,7 +15,7 @@ import { readAs } from "../../core/wording/advice";
 import { listItems, listMembers, listWrappedItems, readList, readPhpList } from "./members";
 import { unwrap } from "./unwrap";
 import { looseText, writtenValue } from "./words";
-import { openWrapper } from "./wrappers";
+import { openWrapper, readPickledState } from "./wrappers";
 
 /** The most values that are visited for one field of one record, since a value may contain itself. */
 const MAX_STEPS = 100_000;
@@ -114,8 +114,11 @@ export interface Field {
    * passes some of its values to `note`.
    */
   readonly zoneGuess?: { note(value: Decoded | undefined): void; explain(): Text | undefined };
-  /** A hint if a comparison has met only values of another kind than its operand. */
-  readonly uncompared?: { explain(): Text | undefined };
+  /**
+   * A hint if a comparison has met only values of another kind than its operand. A shortcut that decides a value
+   * without the test calls `noteComparable`.
+   */
+  readonly uncompared?: { noteComparable(): void; explain(): Text | undefined };
   read(item: SearchedItem): Promise<FieldValues>;
 }
 
@@ -347,9 +350,15 @@ const hasOnly = (item: Decoded, name: string): boolean => item instanceof Map &&
 const toPair = (value: Decoded, key: number): Decoded =>
   new Map<Decoded, Decoded>().set("key", key).set("value", value);
 
-/** Whether a value stands for an object that was serialized earlier, as PHP writes its second occurrence. */
-const isReference = (value: Decoded): boolean =>
-  value instanceof Tagged ? value.tag === "reference" : hasOnly(value, "$reference");
+/**
+ * Whether a value stands for an object that was serialized earlier: as PHP writes its second occurrence, or as the
+ * document of a collection ends a cycle.
+ */
+function isReference(value: Decoded): boolean {
+  if (value instanceof Tagged) return value.tag === "reference";
+  if (!(value instanceof Map) || value.size !== 1) return false;
+  return value.has("$reference") || value.get("$omitted") === "contains itself";
+}
 
 /** The values at a path, level by level. */
 class PathWalk implements FieldValues {
@@ -418,6 +427,8 @@ class PathWalk implements FieldValues {
   private descendTagged(tagged: Tagged, { names }: Step, at: number): void {
     const tagParts = names.indexOf(`$${tagged.tag}`) + 1;
     const isStored = tagParts > 0 || hasField(tagged.value, names[0] ?? "");
+    // An attribute may be called `state` itself, so both readings count.
+    this.visit(readPickledState(tagged), at);
     const content = isStored ? undefined : openWrapper(tagged);
     this.visit(typeof content === "object" ? content : tagged.value, at + tagParts);
   }

@@ -24,7 +24,10 @@ export function explainFields(fields: readonly Field[]): Text | undefined {
   const identify = ({ inValue, name, part }: Field) => inValue?.id ?? name ?? part;
   const findTestedType = (field: Field) =>
     fields.find((other) => other.testedType && identify(other) === identify(field))?.testedType;
-  return joinHints(fields.flatMap((field) => [field.explain?.(findTestedType(field)), field.zoneGuess?.explain()]));
+  return joinHints([
+    ...fields.flatMap((field) => [field.explain?.(findTestedType(field)), field.zoneGuess?.explain()]),
+    ...fields.map(({ uncompared }) => uncompared?.explain()),
+  ]);
 }
 
 /** The remarks that matter to a query. */
@@ -78,7 +81,6 @@ export function trackRemarks(
         filter.explainAbsentFields?.(hasHits),
         explainKey?.(),
         explainFields(fields),
-        ...fields.map(({ uncompared }) => uncompared?.explain()),
         ...listSorted().map((key) => sentences.get(key)),
       ]),
   };

@@ -16,6 +16,8 @@ export class UncomparedValues {
   /** False once a value was of the operand's kind. Only objects need to be passed to `note` after that. */
   isWatching = true;
   private example: Decoded | undefined;
+  /** The latest list, which says more as an example than one of its items. */
+  private list: readonly Decoded[] | undefined;
   /** The first object of an unknown class. It may stand for anything, whatever the other values are. */
   private unknown: Decoded | undefined;
 
@@ -30,11 +32,16 @@ export class UncomparedValues {
    */
   note(wrapped: Decoded, value: Decoded, isComparable: boolean): void {
     if (Array.isArray(value)) {
+      this.list = value;
       // The arguments of a call are compared one by one, as 3 and 4 of `Fraction(3, 4)`.
       if (value.length > 1 && readUnknownObject(wrapped)) this.unknown ??= wrapped;
-    } else if (isComparable) this.isWatching = false;
+    } else if (isComparable) this.noteComparable();
     else if (readUnknownObject(wrapped)) this.unknown ??= wrapped;
-    else this.example ??= wrapped;
+    else this.example ??= this.list?.[0] === wrapped ? [...this.list] : wrapped;
+  }
+
+  noteComparable(): void {
+    this.isWatching = false;
   }
 
   /** Shortcuts skip values without a test, so the sentence does not claim that all values are like the example. */

@@ -1,6 +1,7 @@
 // What the classes of Java and Python, and Jackson's type information, stand for. Documents and the API show them as
 // they are stored, while conditions and measures take their content.
 import { type Decoded, Tagged } from "../../core/values/decoded";
+import { openJacksonTime, openPandasTimedelta, openPandasTimestamp, openTimeDelta } from "./wrapped-times";
 
 type Fields = ReadonlyMap<Decoded, Decoded>;
 type OpenObject = (fields: Fields) => Decoded | undefined;
@@ -49,16 +50,10 @@ const JAVA_CLASSES: readonly (readonly [RegExp, OpenObject])[] = [
   [/\.EnumSet\$SerializationProxy$/, field("elements")],
 ];
 
-function openTimeDelta([days, seconds, micros]: readonly Decoded[]): Decoded | undefined {
-  if (![days, seconds, micros].every(Number.isSafeInteger)) return undefined;
-  const total = (BigInt(Number(days)) * 86_400n + BigInt(Number(seconds))) * 1_000_000n + BigInt(Number(micros));
-  const digits = `${total < 0n ? -total : total}`.padStart(7, "0");
-  const fraction = `.${digits.slice(-6)}`.replace(/\.?0+$/, "");
-  return `PT${total < 0n ? "-" : ""}${digits.slice(0, -6)}${fraction}S`;
-}
-
 const PYTHON_CALLS = new Map<string, OpenCall>([
   ["datetime.timedelta", openTimeDelta],
+  ["pandas._libs.tslibs.timedeltas._timedelta_unpickle", openPandasTimedelta],
+  ["pandas._libs.tslibs.timestamps._unpickle_timestamp", openPandasTimestamp],
   ["django.utils.safestring.SafeString", ([content]) => content],
 ]);
 
@@ -69,9 +64,12 @@ const JACKSON_SCALAR =
 const JACKSON_COLLECTION =
   /^(?:(?:java\.util|com\.google\.common\.collect|org\.hibernate\.collection|kotlin\.collections)\.[\w.$]+|\[+(?:[ZSIJFD]|L[\w.$]+;))$/;
 
+const JACKSON_TIMES: readonly string[] = ["java.time.LocalDate", "java.time.LocalDateTime"];
+
 /** The content of `["java.util.ArrayList", […]]` or `["java.lang.Long", 5]`. */
 function openTypedArray([name, content]: readonly Decoded[]): Decoded | undefined {
   if (typeof name !== "string" || (typeof content === "string" && content.startsWith("java."))) return undefined;
+  if (Array.isArray(content) && JACKSON_TIMES.includes(name)) return openJacksonTime(content);
   const isCollection = Array.isArray(content) || content instanceof Map;
   return (isCollection && JACKSON_COLLECTION.test(name)) || JACKSON_SCALAR.test(name) ? content : undefined;
 }
@@ -84,6 +82,22 @@ export function openWrapper(value: Decoded): Decoded | undefined {
   if (Array.isArray(content)) return PYTHON_CALLS.get(tag)?.(content);
   if (!(content instanceof Map) || !tag.startsWith("java.")) return undefined;
   return JAVA_CLASSES.find(([pattern]) => pattern.test(tag))?.[1](content);
+}
+
+/**
+ * The attributes of a pickled object that has them below `state`: a model of Django, which also has `arguments`, or a
+ * class with `__slots__`, whose state is a pair of its dictionary and its slots.
+ */
+export function readPickledState({ value: content }: Tagged): Fields | undefined {
+  if (!(content instanceof Map)) return undefined;
+  const state = content.get("state");
+  const hasArguments = Array.isArray(content.get("arguments"));
+  if (content.size !== (hasArguments ? 2 : 1)) return undefined;
+  if (state instanceof Map) return hasArguments ? state : undefined;
+  if (!Array.isArray(state) || state.length !== 2) return undefined;
+  const [dictionary, slots] = state;
+  if (!(slots instanceof Map)) return undefined;
+  return dictionary instanceof Map ? new Map([...dictionary, ...slots]) : dictionary === null ? slots : undefined;
 }
 
 /** The most wrappers and tags around a value, which may contain itself. */

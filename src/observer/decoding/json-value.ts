@@ -2,14 +2,17 @@ import { utf8 } from "../../core/bytes";
 import type { DocumentPart } from "../../core/contract/document";
 import { isJsonText } from "../../core/json/json-layout";
 import type { Text } from "../../core/text";
+import { showSecondReading } from "../../decoders/classify";
 import { findJsonError } from "../../decoders/json-error";
 
 const isWholeValue = ({ language, begin, next }: DocumentPart): boolean =>
   language === undefined && begin === undefined && next === undefined;
 
-/** What is wrong with the value that a document shows. JSON that was read in part is not judged. */
+/** What is wrong or doubtful in the value that a document shows. JSON that was read in part is not judged. */
 export const findValueWarning = (part: DocumentPart): Text | undefined =>
-  isWholeValue(part) ? findJsonError(part.bytes) : part.warning;
+  isWholeValue(part)
+    ? (findJsonError(part.bytes) ?? (part.source && showSecondReading(part.bytes, part.source)))
+    : part.warning;
 
 /** Whether a document is the exact and complete text of a JSON object or array. */
 export function isJsonValue(part: DocumentPart): boolean {

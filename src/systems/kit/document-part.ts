@@ -150,5 +150,9 @@ function skippedToLine(bytes: Uint8Array): number {
   return first >= 0 && first + 1 < bytes.length ? first + 1 : character;
 }
 
-/** Whether generated JSON has a marker for omitted data. It cannot match inside a string, where quotes are escaped. */
-export const hasTruncatedMember = (json: string): boolean => /\{\s*"\$omitted": ?"|\{ "clipped": /.test(json);
+/**
+ * Whether generated JSON has a marker for omitted data. It cannot match inside a string, where quotes are escaped.
+ * Where an object contains itself, as a line refers to its order, nothing is missing.
+ */
+export const hasTruncatedMember = (json: string): boolean =>
+  /\{\s*"\$omitted": ?"(?!contains itself")|\{ "clipped": /.test(json);

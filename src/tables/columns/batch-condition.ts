@@ -78,8 +78,10 @@ function compilePrefilter(
   // Escapes and case can hide the literal, and so can a file's format of numbers.
   const finders = !outline.number && next && [next, findBytes("\\"), findBytes("%"), ...listFoldedFinders("ki")];
   return (values, known) => {
-    if (prefilterSpan(values, outline, known, decimal, field.zoneGuess)) return;
+    if (prefilterSpan(values, outline, known, decimal, field)) return;
     const { text } = values;
+    // Any text can equal a word.
+    if (text && equal) field.uncompared?.noteComparable();
     if (text && equal) prefilterEqual(text, equal, trims, known);
     else if (text && finders) markSlots(text, finders, known.fill(NO), OPEN);
   };
@@ -90,14 +92,15 @@ function prefilterSpan(
   outline: Outline,
   known: Uint8Array,
   decimal: DecimalMark | undefined,
-  guess: Field["zoneGuess"],
+  { zoneGuess, uncompared }: Field,
 ): boolean {
   for (const kind of ["number", "time"] as const) {
     const span = outline[kind];
     const estimates = span && estimateValues(values, kind, true, decimal);
     if (!estimates) continue;
-    const first = guess && kind === "time" ? estimates.doubles.findIndex(Number.isFinite) : -1;
-    if (first >= 0) guess?.note(values.value(first));
+    const first = estimates.doubles.findIndex(Number.isFinite);
+    if (first >= 0) uncompared?.noteComparable();
+    if (first >= 0 && kind === "time") zoneGuess?.note(values.value(first));
     const from = span.from - findMargin(kind, estimates.error, span.from);
     const to = span.to + findMargin(kind, estimates.error, span.to);
     markOutside(estimates.doubles, { ...span, from, to }, known);

@@ -27,6 +27,14 @@ describe("a comparison that meets no value of its operand's kind", () => {
     assert.match((await search("value = 1772620200", [Buffer.from("69a809a8", "hex")])).hint, /such as \{"base64"/);
   });
 
+  it("shows a number or a word where a Boolean is wanted", async () => {
+    assert.match((await search("paid = true", ['{"paid":1}', '{"paid":"Y"}'])).hint, /such as 1\.$/);
+    assert.equal((await search("paid = true", ['{"paid":1}', '{"paid":"False"}'])).hint, "");
+  });
+
+  it("shows a date that Jackson has written as a list", async () =>
+    assert.match((await search("due = 2026-03-04", ['{"due":[2026,3,4]}'])).hint, /such as \[2026, ?3, ?4\]/));
+
   it("says nothing if another value could be compared, whichever comes first", async () => {
     const values = ['{"total":"n/a"}', '{"total":5}'];
     for (const ordered of [values, values.toReversed()])
@@ -51,6 +59,13 @@ describe("an object of an unknown class", () => {
   it("is skipped if it is compared with a date", async () => {
     for (const operator of ["=", "<"])
       assert.equal((await search(`total ${operator} 2026-03-04`, [MONEY])).isComplete, false);
+  });
+});
+
+describe("a path that leads back into its object", () => {
+  it("is undecided where the document of a collection has ended the cycle", async () => {
+    const order = '{"id":7,"line":{"order":{"$omitted":"contains itself"}}}';
+    assert.equal((await search("line.order.id = 7", [order])).isComplete, false);
   });
 });
 

@@ -1,6 +1,7 @@
 package shop;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import java.io.Serializable;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -91,6 +92,10 @@ public class ValueWriters {
     words("CopyOnWriteArraySet", CopyOnWriteArraySet::new);
     words("ConcurrentLinkedQueue", ConcurrentLinkedQueue::new);
     words("PriorityQueue", PriorityQueue::new);
+    add("Boolean", 12, random::nextBoolean, value -> value, List.of(true, false));
+    Function<Instant, LocalDateTime> toLocal = at -> LocalDateTime.ofInstant(at, ZoneOffset.UTC);
+    time("LocalDateTime", toLocal, at -> at);
+    time("LocalDateTime without seconds", toLocal.andThen(at -> at.withNano(0).withSecond(0)), at -> at);
   }
 
   static List<Comparable<Object>> contents(Type type, Object value) {
@@ -127,17 +132,15 @@ public class ValueWriters {
     random = new Random(Long.parseLong(args[0]));
     addTypes();
     var jdk = new JdkSerializationRedisSerializer();
-    var jackson = new GenericJackson2JsonRedisSerializer();
+    var jackson = new GenericJackson2JsonRedisSerializer().configure(mapper -> mapper.registerModule(new JavaTimeModule()));
     var spy = new net.spy.memcached.transcoders.SerializingTranscoder();
     var xmemcached = new SerializingTranscoder();
-    var scalars = Set.of("Integer", "Long", "Short", "Byte", "Double", "Float", "String", "Date", "BigDecimal");
+    var scalars = Set.of("Integer", "Long", "Short", "Byte", "Double", "Float", "String", "Date", "BigDecimal", "Boolean");
     for (Type all : TYPES) {
       var type = new Type(all.name, all.values.subList(0, 12), all.content);
       Object first = type.values.get(0);
       print("jdk", type, "field", value -> Map.of("bytes", jdk.serialize(cart(value))));
-      // Without a module, Jackson refuses java.time.
-      if (!first.getClass().getName().startsWith("java.time."))
-        print("jackson", type, "field", value -> Map.of("bytes", jackson.serialize(cart(value))));
+      print("jackson", type, "field", value -> Map.of("bytes", jackson.serialize(cart(value))));
       if (scalars.contains(type.name)) {
         print("jdk", type, "", value -> Map.of("bytes", jdk.serialize(value)));
         print("spymemcached", all, "", value -> Map.of("bytes", spy.encode(value).getData(), "flags", spy.encode(value).getFlags()));

@@ -1,9 +1,13 @@
 """Prints one line of JSON for each writer and type; see `Series` in fixtures.ts. Python computes the answers."""
-import base64, collections, datetime as dt, decimal, fractions, json, pathlib, random, sys, uuid, zoneinfo
+import base64, collections, dataclasses, datetime as dt, decimal, fractions, json, pathlib, random, sys, uuid, zoneinfo
 
+import django
+import numpy as np
 import pandas as pd
 import pytz
+from django.conf import settings
 from django.core.cache.backends.redis import RedisSerializer
+from django.db import models
 from django.utils.safestring import mark_safe
 
 random.seed(int(sys.argv[1]))
@@ -87,7 +91,10 @@ PICKLED = {
     "pytz datetime": times(lambda at: at.astimezone(pytz.timezone("Europe/Berlin"))),
     "pytz UTC datetime": times(lambda at: at.astimezone(pytz.utc)),
     "Timestamp": times(pd.Timestamp),
+    "Timestamp with a zone": times(lambda at: pd.Timestamp(at).tz_convert("Europe/Berlin").as_unit("ns")),
+    "naive Timestamp": times(lambda at: pd.Timestamp(at.replace(tzinfo=None)).as_unit("s")),
     "timedelta": some(duration, dt.timedelta(0)),
+    "Timedelta": some(lambda: pd.Timedelta(duration())),
     "list": words(list),
     "tuple": words(tuple),
     "set": words(set),
@@ -95,6 +102,35 @@ PICKLED = {
 }
 for name, values in PICKLED.items():
     emit("django", name, values, [RedisSerializer().dumps({"field": value}) for value in values])
+
+for scalar, values in (
+    (np.float64, PICKLED["float"]),
+    (np.float32, some(lambda: random.randrange(3_000) / 10, 0.1)),
+    (np.int64, some(lambda: random.randrange(20_000), -1, 2**62 + 1, 0x3132333435363738)),
+    (np.uint8, some(lambda: random.randrange(256), 53, 255)),
+    (np.str_, PICKLED["str"]),
+):
+    emit("django", f"numpy.{scalar.__name__}", values, [RedisSerializer().dumps({"field": scalar(value)}) for value in values])
+
+
+@dataclasses.dataclass(slots=True)
+class Slotted:
+    field: int
+
+
+settings.configure()
+django.setup()
+
+
+class Order(models.Model):
+    field = models.IntegerField()
+
+    class Meta:
+        app_label = "shop"
+
+
+for kind in (Slotted, Order):
+    emit("django", kind.__name__, PICKLED["int"], [RedisSerializer().dumps(kind(field=value)) for value in PICKLED["int"]])
 
 
 def emit_frames(name, values, types, total=None):

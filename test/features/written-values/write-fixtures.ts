@@ -11,11 +11,12 @@ import { java } from "../../../scripts/programs.mjs";
 import { FIXTURES } from "./fixtures";
 
 const JAVA_WRITERS = {
-  name: "value-writers-kafka-3.9.1-spring-3.5-memcached-2",
+  name: "value-writers-kafka-3.9.1-spring-3.5-memcached-3",
   artifacts: [
     "org.apache.kafka:kafka-clients:3.9.1",
     "org.springframework.data:spring-data-redis:3.5.1",
     "com.fasterxml.jackson.core:jackson-databind:2.19.1",
+    "com.fasterxml.jackson.datatype:jackson-datatype-jsr310:2.19.1",
     "net.spy:spymemcached:2.12.3",
     "com.googlecode.xmemcached:xmemcached:2.4.8",
   ],

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { encodeUtf8 } from "../../../src/core/bytes";
 import { findValueWarning, isCompactJson, isJsonValue } from "../../../src/observer/decoding/json-value";
+import { say } from "../../support/session";
 
 describe("JSON in a value", () => {
   for (const [content, isJson, isCompact, more] of [
@@ -25,4 +26,12 @@ describe("JSON in a value", () => {
     );
     assert.deepEqual(hasWarning, [true, false, false]);
   });
+});
+
+describe("digits in Memcached", () => {
+  const warn = (flags: number) =>
+    say(findValueWarning({ bytes: encodeUtf8("09"), source: { name: "n", role: "value", isCached: true, flags } }));
+
+  it("have their second reading if the flags are those of Java's Long", () =>
+    assert.deepEqual([warn(768), warn(0)], ["If Java wrote this, it is the Long 12345", ""]));
 });

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import type { SearchQuery } from "../../../../src/core/contract/search";
 import { plainValue } from "../../../../src/core/values/plain-value";
 import { createDecoder } from "../../../../src/decoders/decode";
 import { compileFilter } from "../../../../src/features/search/filter";
@@ -56,6 +57,55 @@ describe("a record whose bytes are both text and a number", () => {
     const { cluster, read } = readerOf([double(12.5)]);
     cluster.throttleTimeMs = 3_600_000;
     assert.match(say((await read(PRINTABLE)).problems?.[0]?.why), /^The text may be a binary number/);
+  });
+});
+
+describe("a search for an integer outside the guessed range", () => {
+  const integer = (value: number, size = 4) => Buffer.from(value.toString(16).padStart(2 * size, "0"), "hex");
+
+  /** The record in question comes last, where the shortcuts for absent fields have ended. */
+  async function explain(query: SearchQuery, values: readonly Buffer[]) {
+    const records = values.map((bytes) => ({
+      key: bytes,
+      value: bytes,
+      headers: [{ key: Buffer.from("n"), value: bytes }],
+    }));
+    const filter = compileFilter(query);
+    const { hits } = await searchAll(searchOf(clusterWith(records), undefined, createDecoder({})), ["topics", "t"], {
+      filter,
+      order: "oldest",
+      limit: 10,
+    });
+    return `${hits.length} ${say(filter.explainAbsentFields?.(hits.length > 0))}`.trim();
+  }
+
+  const SMALL = Array.from({ length: 2_000 }, (_, at) => integer(at));
+
+  for (const query of [
+    { expression: "value = 825373492" },
+    { expression: "headers.n = 825373492" },
+    { where: [{ field: "value", equals: 825373492 }] },
+  ])
+    it(`points out its printable bytes: ${JSON.stringify(query)}`, async () =>
+      assert.match(
+        await explain(query, [...SMALL, Buffer.from("1234")]),
+        /^0 “[\w.]+” has the bytes of 825373492 as int32, but they are read as something else/,
+      ));
+
+  it("finds it as a key, or if its bytes are not printable", async () => {
+    assert.match(
+      await explain({ expression: "key = 825373492" }, [...SMALL, Buffer.from("1234")]),
+      /^1(?!.*has the bytes)/,
+    );
+    assert.equal(await explain({ expression: "value = 20000000" }, [...SMALL, integer(20_000_000)]), "1");
+  });
+
+  it("points out the bytes of a Double outside that range", async () =>
+    assert.match(await explain({ expression: "value = 5e15" }, [double(1.5), double(5e15)]), /^0 .* as double/));
+
+  it("says nothing of a number that is read as such, or of a short word", async () => {
+    assert.equal(await explain({ expression: "value = 1234" }, SMALL), "1");
+    assert.equal(await explain({ expression: "value = 20299" }, [Buffer.from("OK")]), "0");
   });
 });
 
