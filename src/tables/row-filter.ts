@@ -31,6 +31,8 @@ export interface RowFilter {
   readonly paths: readonly ColumnPath[];
   /** The fields of a condition, for `explainAssumptions`. */
   readonly used?: readonly UsedColumn[];
+  /** The same fields as they are compiled, for `shareMetKinds`. */
+  readonly fields?: readonly Field[];
   /** Text in lower case that every match contains. It is set if the filter searches all columns. */
   readonly text?: string;
   /** True if `test` needs all cells of a row. */
@@ -128,6 +130,7 @@ export function conditionFilter(
     kind: "condition",
     paths,
     used: condition.fields.map(({ name = "", asNumber }) => ({ name, asNumber })),
+    fields: condition.fields,
     explain: () => explainFields(condition.fields),
     filterBatch: compileBatchCondition(condition, findPath, findDecimalMark(shape)),
     partitions: compilePartitionFilter(

@@ -6,6 +6,7 @@ import type { Table } from "../decoders/table";
 import { compileCellFinder } from "../features/search/cell-text";
 import { compileQuery } from "../features/search/filter";
 import { compilePrintedFinder } from "../features/search/forms/printed-value";
+import { shareMetKinds } from "../features/search/remarks";
 import { type ColumnPath, listColumnNames, locateCounted, parseRowField } from "./column-names";
 import { ASK, replaceOpen, YES } from "./columns/batch-filter";
 import { compileBatchText } from "./columns/batch-text";
@@ -32,7 +33,9 @@ export function compileRowQuery(table: Table, query: SearchQuery): RowQuery {
   if (!needsRows && (isFlat || !condition))
     return { filter: bothFilters(text, condition ?? ALL_ROWS), explainAbsentFields: condition?.explain };
   const own = needsRows ? query : { ...query, text: undefined };
-  const { matches, explainAbsentFields } = compileQuery(own, [], (path) => parseRowField(path, names)).filter;
+  const compiled = compileQuery(own, [], (path) => parseRowField(path, names));
+  const { matches, explainAbsentFields } = compiled.filter;
+  shareMetKinds(compiled.fields, condition?.fields);
   if (!needsRows && condition) {
     const test = toRowTest(
       table,

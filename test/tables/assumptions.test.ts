@@ -62,6 +62,9 @@ describe("a column without a value of the operand's kind", () => {
           '0 “total” has values that cannot be compared with “10”, such as "BOI=".',
         ));
 
+  it("has no hint if only the first member of a struct is of another kind", async () =>
+    assert.equal(await summarize('{"a":{"total":"n/a"}}\n{"a":{"total":5}}\n', { expression: "a.total > 10" }), "0"));
+
   it("has no hint if a shortcut has compared another value", async () => {
     for (const data of ["id,total\n1,n/a\n2,5", '{"total":"n/a"}\n{"total":5}\n'])
       for (const expression of ["total > 10", "total = 10", "total = paid"])

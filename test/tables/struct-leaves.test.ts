@@ -92,12 +92,15 @@ const openTwice = (name: string) => {
 
 const withoutScan = (table: Table): Table => Object.assign(table, { scan: undefined, pick: undefined });
 
+/** Which value a hint shows depends on the order in which rows are tested. */
+const withoutExamples = (hint: string): string => hint.replace(/, such as .*?\.(?= [“A-Z]|$)/g, ".");
+
 async function count(table: Table, query: CountQuery, expression = "", text = "") {
   const counter = new Counter(query, { expression });
   const hints: string[] = [];
   const { read, gaps } = await countRows(table, counter, NEVER, {
     filter: textFilter(text),
-    onHint: (hint) => hints.push(say(hint)),
+    onHint: (hint) => hints.push(withoutExamples(say(hint))),
   });
   const reasons = gaps.map(({ why, amount }) => `${say(why)} ${amount?.count}`).sort();
   return { ...(await counter.groups.list(1, 999, NEVER)), read, reasons, hints };
@@ -154,11 +157,12 @@ describe("the leaves of structs and maps", () => {
           const found = await find(table, filter, limit);
           const hint = explainAbsentFields?.(false);
           // A batch is tested beyond the limit, so only there can a condition meet a value that has a hint of its own.
-          const ofFields = say(hint).replace(
+          const ofFields = withoutExamples(say(hint)).replace(
             / ?(?:In an expression, null .*? one\.|The condition takes .*? is text”\.)/g,
             "",
           );
-          return { counted, group, found, hint: ofFields };
+          const ofKinds = / ?“[^”]*” has values that cannot be compared with “[^”]*”\./g;
+          return { counted, group, found, hint: found.rows.length < limit ? ofFields : ofFields.replace(ofKinds, "") };
         };
         const title = JSON.stringify({ query, expression, text, limit });
         assert.deepEqual(await run(await openAgain()), await run(withoutScan(await openAgain())), title);

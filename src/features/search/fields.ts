@@ -75,6 +75,16 @@ export interface FieldValues {
   readonly isRepeated?: boolean;
 }
 
+/** The kinds of values that a comparison has met. */
+export interface MetKinds {
+  /** True if one was of the operand's kind. */
+  hasComparable: boolean;
+  /** The first of another kind. */
+  example?: Decoded;
+  /** The first object of an unknown class. It may stand for anything, whatever the other values are. */
+  unknown?: Decoded;
+}
+
 /** A path such as `value.items.sku`, which reads its values from a record. A list stands for its items. */
 export interface Field {
   /** The path as it was written. It is absent for what every item has, such as `key`. */
@@ -118,7 +128,7 @@ export interface Field {
    * A hint if a comparison has met only values of another kind than its operand. A shortcut that decides a value
    * without the test calls `noteComparable`.
    */
-  readonly uncompared?: { noteComparable(): void; explain(): Text | undefined };
+  readonly uncompared?: { met: MetKinds; noteComparable(): void; explain(): Text | undefined };
   read(item: SearchedItem): Promise<FieldValues>;
 }
 

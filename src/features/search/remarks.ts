@@ -30,6 +30,14 @@ export function explainFields(fields: readonly Field[]): Text | undefined {
   ]);
 }
 
+/** Joins two copies of a condition that each test a part of the rows, so that neither judges a field by its part alone. */
+export function shareMetKinds(fields: readonly Field[], copies: readonly Field[] = []): void {
+  for (const [at, { uncompared }] of copies.entries()) {
+    const met = fields[at]?.uncompared?.met;
+    if (uncompared && met) uncompared.met = met;
+  }
+}
+
 /** The remarks that matter to a query. */
 export function selectRemarks(
   remarks: readonly TableRemark[],

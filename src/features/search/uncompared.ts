@@ -2,7 +2,7 @@ import { clip } from "../../core/bytes";
 import { type Text, text } from "../../core/text";
 import type { Decoded } from "../../core/values/decoded";
 import { decodedLine } from "../../core/values/decoded-json";
-import type { Field } from "./fields";
+import type { Field, MetKinds } from "./fields";
 import { readUnknownObject } from "./wrappers";
 
 /** Max characters of the value in the hint. */
@@ -13,18 +13,20 @@ const MAX_EXAMPLE_LENGTH = 80;
  * meant: Debezium's `"BOI="` is neither above nor below 10, but it stands for 12.50.
  */
 export class UncomparedValues {
-  /** False once a value was of the operand's kind. Only objects need to be passed to `note` after that. */
-  isWatching = true;
-  private example: Decoded | undefined;
+  /** What the comparison has met. Its copies share it. */
+  met: MetKinds = { hasComparable: false };
   /** The latest list, which says more as an example than one of its items. */
   private list: readonly Decoded[] | undefined;
-  /** The first object of an unknown class. It may stand for anything, whatever the other values are. */
-  private unknown: Decoded | undefined;
 
   constructor(
     private readonly field: Field,
     private readonly operand: string,
   ) {}
+
+  /** False once a value was of the operand's kind. Only objects need to be passed to `note` after that. */
+  get isWatching(): boolean {
+    return !this.met.hasComparable;
+  }
 
   /**
    * @param wrapped The value as it is stored.
@@ -34,20 +36,20 @@ export class UncomparedValues {
     if (Array.isArray(value)) {
       this.list = value;
       // The arguments of a call are compared one by one, as 3 and 4 of `Fraction(3, 4)`.
-      if (value.length > 1 && readUnknownObject(wrapped)) this.unknown ??= wrapped;
+      if (value.length > 1 && readUnknownObject(wrapped)) this.met.unknown ??= wrapped;
     } else if (isComparable) this.noteComparable();
-    else if (readUnknownObject(wrapped)) this.unknown ??= wrapped;
-    else this.example ??= this.list?.[0] === wrapped ? [...this.list] : wrapped;
+    else if (readUnknownObject(wrapped)) this.met.unknown ??= wrapped;
+    else this.met.example ??= this.list?.[0] === wrapped ? [...this.list] : wrapped;
   }
 
   noteComparable(): void {
-    this.isWatching = false;
+    this.met.hasComparable = true;
   }
 
   /** Shortcuts skip values without a test, so the sentence does not claim that all values are like the example. */
   explain(): Text | undefined {
     const { field } = this;
-    const example = this.unknown ?? (this.isWatching ? this.example : undefined);
+    const example = this.met.unknown ?? (this.isWatching ? this.met.example : undefined);
     if (example === undefined) return undefined;
     return text(
       "“{0}” has values that cannot be compared with “{1}”, such as {2}.",

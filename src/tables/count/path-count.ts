@@ -29,7 +29,7 @@ export class PathCount {
     readonly paths: readonly ColumnPath[],
     private readonly condition: RowFilter | undefined,
   ) {
-    this.byRow = new RowCount(table, counter, paths);
+    this.byRow = new RowCount(table, counter, paths, condition?.fields);
     this.fields = new FieldSamples(table, paths);
   }
 

@@ -5,6 +5,7 @@ import type { Row, Table } from "../../decoders/table";
 import type { Counter } from "../../features/count/counter";
 import type { Field } from "../../features/search/fields";
 import { compileQuery } from "../../features/search/filter";
+import { shareMetKinds } from "../../features/search/remarks";
 import { type ColumnPath, listColumnNames, parseRowField } from "../column-names";
 import { mayHaveUnreadCells, readSparseRow, type TableBatch } from "../read-batches";
 import { compileRowItems } from "../row-filter";
@@ -15,21 +16,27 @@ export class RowCount {
   private readonly conditions: SearchFilter;
   private readonly toItem: ReturnType<typeof compileRowItems>;
 
-  /** @param paths what the query reads in rows that are known to have its text; absent: whole rows */
+  /**
+   * @param paths what the query reads in rows that are known to have its text; absent: whole rows
+   * @param copies the fields of the same conditions, if they test other rows by column
+   */
   constructor(
     table: Table,
     private readonly counter: Counter,
     private readonly paths: readonly ColumnPath[] | undefined,
+    copies?: readonly Field[],
   ) {
     const { by, measure } = counter.query;
     const names = listColumnNames(table);
     const resolve = (path: string) => parseRowField(path, names);
     this.fields = (measure === undefined ? by : [...by, measure]).map(resolve);
-    this.conditions = compileQuery(
+    const { filter, fields } = compileQuery(
       paths ? { ...counter.conditions, text: undefined } : counter.conditions,
       this.fields,
       resolve,
-    ).filter;
+    );
+    this.conditions = filter;
+    shareMetKinds(fields, copies);
     this.toItem = compileRowItems(
       table,
       paths?.map(({ column }) => column),
