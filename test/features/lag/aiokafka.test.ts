@@ -39,7 +39,7 @@ describe("a leave of aiokafka", () => {
     const partitions = [{ commits: { times: Float64Array.from(times, toTime), offsets, isWhole: true } }];
     log.learn(sample, { times: [], partitions, members: { changes: [], rosters } }, now);
     const records = [{ offset: BigInt(end - 1), at: toTime(50) }];
-    log.partitions.get("orders/0")?.learnWrites(0n, BigInt(end), { records, next: BigInt(end) }, now);
+    log.partitions.get("orders/0")?.learnWrites(0n, BigInt(end), { records, next: BigInt(end), bytes: 0 }, now);
     return buildActivity(log, { sample, lag: { total: BigInt(end - committed), complete: true } }, now)
       .events.filter(({ kind }) => kind === "leave")
       .map(({ text }) => inEnglish(text).includes("max_poll_interval_ms"));

@@ -278,6 +278,7 @@ describe("our own advice, applied to real clients,", () => {
     // The past of a partition whose first record is unread is not known.
     await send(name, 1);
     await joinGroup("aiokafka", name, ["blocks", `work=${RAISED_MS}`]);
+    await eventually("the first commit", async () => (await look(name)).sample.partitions[0]?.committed === 1n);
     await send(name, 3);
     await eventually("the hint", async () => say((await look(name)).checked?.text).includes("blocks the event loop"));
     await assertAiokafkaStays(["work=15000"]);
