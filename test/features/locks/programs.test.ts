@@ -9,7 +9,7 @@ import type { LockStatus } from "../../../src/features/locks/snapshot";
 import { findInLocks } from "../../../src/features/trouble/findings";
 import { held, snapshot, TAKEN_AT } from "../../vscode/panels/pages/locks/snapshot";
 import { debugged, process } from "../programs/programs";
-import { refused, set } from "./recording/lines";
+import { enter, refused, release, set, unlock } from "./recording/lines";
 import { play } from "./recording/play";
 
 /** `play` gives the client 1 the address 10.0.0.1:1. */
@@ -42,6 +42,21 @@ function pausedProgram(from: number, to?: number, more: Partial<Pause> = {}) {
 
 const billing = connect({ process: process(7, 0, { command: "node billing.js" }) }, 2);
 
+describe("a lock that a paused holder has not released", () => {
+  const usual = [0, 100, 200].flatMap((at) => [`${at} 1 ${set(`$u${at}`)}`, `${at + 10} 1 ${release(`$u${at}`)}`]);
+  const waits = [2000, 4000, 6000, 8000].map((at) => `${at} 2 ${set("$b")}`);
+
+  function listLevels(...more: string[]) {
+    const lines = [...usual, `1000 1 ${set("$a", "lock", 60_000)}`, ...more, ...waits, "9000"];
+    return record(lines, pausedProgram(1_020)).findings.map(({ rule, pause }) => [rule, pause?.kind]);
+  }
+
+  it("is excused, unless its release had the wrong token", () => {
+    assert.deepEqual(listLevels(), [["lock-not-released", "own"]]);
+    assert.deepEqual(listLevels(`1010 1 ${refused("$x")}`), [["lock-not-released", undefined]]);
+  });
+});
+
 describe("a lock that expires in a recording", () => {
   it("is no problem if its holder was paused, and stays one for programs", () => {
     const { findings, recording } = record(overrun(1, 0), pausedProgram(0, 45_000));
@@ -66,6 +81,20 @@ describe("a lock that expires in a recording", () => {
     const [problem] = listHoldProblems({ findings });
     assert.deepEqual([problem?.count, problem?.clients, problem?.pause], [1, ["node billing.js · PID 7"], undefined]);
     assert.match(inEnglish(problem?.what ?? assert.fail()), /^node billing\.js · PID 7 still used it/);
+  });
+
+  it("stays another program's problem if the paused holder first asks for its lock, and then releases it", () => {
+    const lines = [
+      `0 2 ${enter("%2")}`,
+      `2000 2 ${unlock("%2")} > HEXISTS k %2`,
+      `10000 1 ${enter("%1")}`,
+      `12000 3 ${enter("%3", "k", 60_000)}`,
+      "55000 1 HEXISTS k %1",
+      `55010 1 ${unlock("%1")} > HEXISTS k %1`,
+    ];
+    const { findings, recording } = record(lines, pausedProgram(10_000, 55_000), billing);
+    const count = (all: Pick<typeof recording, "findings">) => listHoldProblems(all).map((one) => one.count);
+    assert.deepEqual([count(recording), count({ findings })], [[2], [1]]);
   });
 
   it("is a problem with the pause beside it if the holder's process is unknown", () => {

@@ -22,10 +22,18 @@ export function offer(replay: LockReplay, call: Call): void {
   if ([call.words, ...(call.inner ?? [])].some(isWanted)) replay.take(call);
 }
 
+function toCaller(client: string): Call["caller"] {
+  if (client === "-") return {};
+  if (/^[\d.:]+$/.test(client)) return { address: client.includes(":") ? client : `10.0.0.1:${client}` };
+  const [name, port = client.charCodeAt(0)] = client.split("~");
+  return { address: client.includes(":") ? client : `10.0.0.1:${port}`, name };
+}
+
 /**
  * Plays lines of the form `TIME CLIENT[@MASTER][/DATABASE] COMMAND [> INNER]…`, `TIME found KEY [VALUE TTL]`,
  * `TIME evictions`, `TIME gap` and `TIME`. A client of digits has no name, and neither has one such as `10.0.0.2:1` on
- * another host. `$a` stands for a random token, and `%1` for a thread of Redisson.
+ * another host. `a~2` is a further connection of `a`, and `-` has no address.
+ * `$a` stands for a random token, and `%1` for a thread of Redisson.
  */
 export function play(lines: readonly string[], replay = createReplay()): LockReplay {
   for (const line of lines) {
@@ -45,12 +53,7 @@ export function play(lines: readonly string[], replay = createReplay()): LockRep
       const found = value === undefined ? undefined : { value, ttl: Number(ttl) };
       replay.take({ kind: "reading", from: at, at, master, database, key, found });
     } else {
-      const isNamed = !/^[\d.:]+$/.test(client);
-      const caller = {
-        address: client.includes(":") ? client : `10.0.0.1:${isNamed ? client.charCodeAt(0) : client}`,
-        name: isNamed ? client : undefined,
-      };
-      offer(replay, { kind: "call", at, master, database, caller, words, inner });
+      offer(replay, { kind: "call", at, master, database, caller: toCaller(client), words, inner });
     }
   }
   return replay;
