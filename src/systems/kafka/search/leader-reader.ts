@@ -1,5 +1,5 @@
 import { pause } from "../../../core/deadline";
-import type { Failure } from "../../../core/failure";
+import { type Failure, isUnanswered } from "../../../core/failure";
 import { text } from "../../../core/text";
 import type { Cluster } from "../client/cluster";
 import { DelayFailure, notDelivered } from "../client/delays";
@@ -55,11 +55,14 @@ export class LeaderReader {
   async read(cluster: Cluster, requests: readonly PartitionRequest[]): Promise<Failure | undefined> {
     const begin = performance.now();
     const before = this.bytes;
+    const hadThrottled = cluster.getThrottle(this.id).until > 0;
     const failure = await this.fetchAll(cluster, splitIntoFetches(requests));
     this.adaptPace(this.bytes - before, performance.now() - begin, cluster.timeout * PART_OF_TIMEOUT);
     const { until, waitMs, isStarved } = cluster.getThrottle(this.id);
     this.isThrottled ||= until > begin;
-    if (!(failure instanceof DelayFailure) || isStarved) return failure;
+    // The first throttle can come in the middle of a round, whose other requests then time out on the muted connection.
+    const wasMuted = !hadThrottled && until > 0 && isUnanswered(failure);
+    if (!(failure instanceof DelayFailure || wasMuted) || isStarved) return failure;
     // A throttle time can exceed the timeout, so it is waited out over several steps.
     this.pace = MIN_PACE;
     this.isDelayed = true;

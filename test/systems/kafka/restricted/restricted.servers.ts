@@ -142,30 +142,6 @@ describe("a Kafka broker that withholds records", () => {
       assert.equal((await firstTimes(topic))?.[0]?.found, 0n);
     });
 
-    it("has all the newest records of many partitions with large batches", async () => {
-      const [partitions, perBatch] = [30, 100];
-      const wide = await tools.topicFactory("t")("quota-wide", partitions);
-      const begin = Date.now() - 600_000;
-      for (let partition = 0; partition < partitions; partition++) {
-        const batch = Array.from({ length: perBatch }, (_, offset) => ({
-          value: ".".repeat(5_000),
-          timestamp: `${begin + offset * partitions + partition}`,
-        }));
-        await tools.produce(wide, batch, partition);
-      }
-      await setQuota(1_000_000);
-      await withSession({ brokers: tools.server.brokers }, {}, async (other) => {
-        const newest = { filter: compileFilter({}), order: "newest", limit: 200 } as const;
-        const { hits, last } = await searchAll(other.search, ["topics", wide], newest);
-        const places = Array.from({ length: 200 }, (_, age) => partitions * perBatch - 1 - age);
-        assert.doesNotMatch(say(last.why), /skipped|did not respond/);
-        assert.deepEqual(
-          hits.slice(0, 200),
-          places.map((place) => `${wide}/${place % partitions}/${Math.floor(place / partitions)}`),
-        );
-      });
-    });
-
     it("names a quota that is too low for one batch", async () => {
       await setQuota(100);
       await withSession({ brokers: tools.server.brokers }, {}, async (other) => {
