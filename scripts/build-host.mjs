@@ -25,7 +25,7 @@ const OWN_SHAPE = "Object.setPrototypeOf(exports, {});";
 
 /**
  * @param {string} top the root of the repository
- * @param {{ external: string[], alias: Record<string, string>, minify: boolean, sourcemap: boolean }} options
+ * @param {{ external: string[], alias: Record<string, string>, minify: boolean, sourcemap: boolean | "hidden" }} options
  * @returns {import("rolldown").BuildOptions}
  */
 export function configureHost(top, { external, alias, minify, sourcemap }) {

@@ -1,5 +1,5 @@
-// Builds the extension into dist/. `--no-maps` leaves out the source maps, `--production` also minifies, and `--watch`
-// builds on change.
+// Builds the extension into dist/. `--no-maps` leaves out the source maps, and `--watch` builds on change. `--production`
+// minifies, and writes maps that no file refers to: `npm run package` keeps them beside the vsix.
 import { readdirSync, rmSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -35,7 +35,7 @@ const shared = {
   bundle: true,
   outdir: "dist",
   minify: production,
-  sourcemap: hasMaps && "linked",
+  sourcemap: production ? "external" : hasMaps && "linked",
   legalComments: "none",
   metafile: true,
 };
@@ -45,7 +45,7 @@ const node = { ...shared, platform: "node", format: "cjs", target: "node22" };
 // jks-js requires node-rsa only on Node 10 and older.
 const libraries = { external: ["vscode", "node-rsa"], alias };
 
-const host = configureHost(top, { ...libraries, minify: production, sourcemap: hasMaps });
+const host = configureHost(top, { ...libraries, minify: production, sourcemap: production ? "hidden" : hasMaps });
 
 const workers = { ...node, ...libraries, entryPoints: threads };
 
@@ -54,7 +54,7 @@ const panel = {
   ...shared,
   entryPoints: { panel: "src/webview/panel/main.tsx", data: "src/webview/data/main.tsx" },
   // A page contains its bundle, and can load no other file.
-  sourcemap: hasMaps && "inline",
+  sourcemap: production ? "external" : hasMaps && "inline",
   platform: "browser",
   format: "iife",
   target: ["es2022", "chrome134", "firefox135", "safari18"],
@@ -82,7 +82,7 @@ if (process.argv.includes("--watch")) {
     ...others.flatMap(({ metafile }) => Object.values(metafile.outputs)).flatMap(({ inputs }) => Object.keys(inputs)),
   ]);
   if (production) {
-    for (const file of readdirSync(join(top, "dist"))) {
+    for (const file of readdirSync(join(top, "dist")).filter((name) => !name.endsWith(".map"))) {
       console.log(`dist/${file}: ${(statSync(join(top, "dist", file)).size / 1024).toFixed(1)} KB`);
     }
   }

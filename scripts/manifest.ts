@@ -78,6 +78,7 @@ const COMMANDS: Readonly<Record<string, string | undefined>> = {
   keepPanelOpen: "pin",
   showLog: undefined,
   openManual: undefined,
+  reportProblem: undefined,
   showSent: "list-ordered",
   refreshDocument: "refresh",
   follow: "pulse",
@@ -316,6 +317,7 @@ function menus(): Record<string, Entry[]> {
       item("goToAddress", inFirstView, "2_go@1"),
       item("showLog", inFirstView, "3_log@1"),
       item("openManual", inFirstView, "3_log@2"),
+      item("reportProblem", inFirstView, "3_log@3"),
       ...systems.flatMap((system) => [
         ...(findFilterBox(system)
           ? []

@@ -1,9 +1,9 @@
-// Packs the built extension into cluster-observer.vsix, with its manual.
+// Packs the built extension into cluster-observer.vsix, with its manual. Its source maps go to cluster-observer-maps/.
 //
 // The extension's page, in VS Code and on the Marketplace, shows only pictures and links with an https URL. vsce derives
 // these from `repository`. Without one, the pages are packed without pictures and links. Either way, they point to
 // “Open Manual”, and leave out the parts of the README that need a clone or consist of links.
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, posix, resolve } from "node:path";
 import { createVSIX, listFiles, PackageManager } from "@vscode/vsce";
@@ -16,7 +16,7 @@ const CONTENTS = /^## Manual\n\n(?:\|.*\n)+\n/m;
 const PACKED_PATHS = { "README.md": "dist/manual.md", "CHANGELOG.md": "dist/changelog.md", LICENSE: "LICENSE.txt" };
 const MANUAL_HINT = "> For the manual, with pictures, run **Cluster Observer: Open Manual** from the Command Palette.";
 
-const { repository } = JSON.parse(readFileSync("package.json", "utf8"));
+const { repository, version } = JSON.parse(readFileSync("package.json", "utf8"));
 const copy = mkdtempSync(join(tmpdir(), "cluster-observer-package-"));
 try {
   const files = await listFiles({ packageManager: PackageManager.None });
@@ -29,6 +29,10 @@ try {
 } finally {
   rmSync(copy, { recursive: true, force: true });
 }
+const maps = join("cluster-observer-maps", version);
+rmSync(maps, { recursive: true, force: true });
+for (const file of readdirSync("dist").filter((name) => name.endsWith(".js.map")))
+  cpSync(join("dist", file), join(maps, file));
 if (repository === undefined) {
   console.log('Before publishing, set "repository" in package.json: the pictures and links of the README need it.');
 }

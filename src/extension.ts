@@ -143,6 +143,7 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
     ...register(services, {
       ...profileCommands(views, services, sent, offer),
       copyMcpConfiguration: async () => (await import("./vscode/agents/copy-configuration")).copyConfiguration(context),
+      reportProblem: async () => (await import("./vscode/commands/report-problem")).reportProblem(services, reports),
       openManual: () => openManual(context.extensionUri),
       ...rowCommands(views, services),
       ...troubleCommands(services, features),

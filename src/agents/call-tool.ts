@@ -4,6 +4,7 @@ import { getOrCreate } from "../core/collections/group-by";
 import { isRecord } from "../core/collections/is-record";
 import { errorMessage, type FailureCode, isFailure } from "../core/failure";
 import { withoutSecrets } from "../core/secrets/known-secrets";
+import { noteUnexpected } from "../core/unexpected-errors";
 import type { Observer } from "../observer/observer";
 import { admitAgent } from "../observer/operations/agent-gate";
 import type { FrontEnd } from "../observer/operations/call";
@@ -169,6 +170,7 @@ async function chooseMark(
 
 function formatError(error: unknown): string {
   const code = isFailure(error) || error instanceof InvalidOption ? error.code : "unknown";
+  if (code === "unknown") noteUnexpected(error);
   const head = [`Error: ${code}. ${ADVICE[code]}`];
   const line = dataLine("message", withoutSecrets(errorMessage(error)));
   const shortened = [...head, "The message is shortened."];

@@ -38,6 +38,7 @@ export class Reconnector {
   constructor(
     private readonly pool: SessionPool,
     private readonly clock: Clock = systemClock,
+    private readonly onRetry?: (connection: Connection) => void,
   ) {
     pool.onDidChange(() => this.update());
   }
@@ -101,6 +102,7 @@ export class Reconnector {
     // Since the attempt was planned, the settings may have changed, or a view may have been closed.
     if (attempts && this.pool.connection(address) === connection && this.isShown(connection)) {
       attempts.isRunning = true;
+      this.onRetry?.(connection);
       attempts.count = isRetriedOften(connection, this.pool.state(connection)) ? 0 : attempts.count + 1;
       this.update();
       // The connection's state has the outcome.

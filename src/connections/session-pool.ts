@@ -16,6 +16,7 @@ import { LOCK_MASTERS } from "../core/input/lock-settings";
 import { remembered, withoutSecrets } from "../core/secrets/known-secrets";
 import { RejectedLogins } from "../core/secrets/rejected-logins";
 import { advise, type Text, text, type Verbatim, verbatim } from "../core/text";
+import { noteUnexpected } from "../core/unexpected-errors";
 import { SharedTask } from "../systems/kit/recent-cache";
 import type { ConnectionAccess } from "./access";
 import {
@@ -488,14 +489,11 @@ export class SessionPool {
     this.eventListeners.fire({ kind: "returned", address: connectionAddress(entry.connection) });
   }
 
-  /**
-   * Turns any error into a `Failure`. One that is not yet a `Failure` is a bug of this extension, so the log gets its
-   * stack.
-   */
+  /** Turns any error into a `Failure`. The log gets the stack of an unexpected one. */
   private asFailure(error: unknown, connection: Connection): Failure {
     noteConnection(error, connectionAddress(connection));
+    noteUnexpected(error);
     if (isFailure(error)) return blamePasswordCommand(error, connection.values);
-    this.log(`${entryKey(connection)}: unexpected: ${error instanceof Error ? error.stack : String(error)}`);
     return unexpected(error, text("{0}: an unexpected error occurred.", title(connection)));
   }
 

@@ -14,6 +14,7 @@ import {
   type Verbatim,
   verbatim,
 } from "./text";
+import { noteUnexpected } from "./unexpected-errors";
 
 /** The kind of a failure, as far as it matters for what the user can do. */
 export type FailureCode =
@@ -152,8 +153,9 @@ export function quote(words: string): Verbatim {
 /** Whether a text has the words of a server or a library, which may repeat a stored value: "Failed to parse number '…'". */
 export const mayQuoteData = (part: Verbatim): boolean => quotes.has(part);
 
-/** Wraps an error that is not a `Failure`, which is a bug of this extension. */
+/** Wraps an error that is not a `Failure`, which is a bug of this extension, and logs its stack. */
 export function unexpected(error: unknown, what: Text = text("An unexpected error occurred.")): Failure {
+  noteUnexpected(error);
   return new Failure({ code: "unknown", what, why: verbatim(errorMessage(error)), cause: error });
 }
 

@@ -19,7 +19,7 @@ export interface ObserverHost extends RouteHost, Pick<SessionHost, "setting" | "
   /** The variables that `${env:NAME}` can name. */
   readonly environment: Environment;
   /** Writes one line, from which known secrets are already removed. */
-  log(line: string, level: "info" | "error"): void;
+  log(line: string, level: "debug" | "info" | "error"): void;
   /** Reads a stored secret. Without it, secrets come only from the environment and from commands. */
   readonly storedSecret?: SessionHost["secret"];
   /** The access to the schema files that decoding rules name, if the host has any. */

@@ -2,8 +2,8 @@ import type { PreparedTest } from "../connections/connection-test/run-test";
 import type { Container } from "../connections/containers/container";
 import type { Containers } from "../connections/containers/containers";
 import { Reconnector } from "../connections/reconnector";
-import { type SessionHost, SessionPool } from "../connections/session-pool";
-import type { Address } from "../core/address";
+import { connectionKey, type SessionHost, SessionPool } from "../connections/session-pool";
+import { type Address, connectionAddress } from "../core/address";
 import type { SchemaRegistry, ValueDecoder } from "../core/contract/decoding";
 import type { Disclosure } from "../core/contract/disclosure";
 import type { CodeNames } from "../core/contract/names";
@@ -11,6 +11,7 @@ import type { SearchRequest, SearchStep } from "../core/contract/search";
 import type { Connection, Node, Page, PageRequest, System } from "../core/contract/system";
 import { errorMessage } from "../core/failure";
 import { withoutSecrets } from "../core/secrets/known-secrets";
+import { isUnexpected, noteUnexpected, onUnexpectedError } from "../core/unexpected-errors";
 import { systems as allSystems } from "../systems/index";
 import { Consent } from "./consent";
 import type { Monitors } from "./create-monitors";
@@ -35,10 +36,13 @@ export class Observer extends Sessions {
   readonly consent: Consent;
   readonly programs: Programs;
   readonly knownNames: KnownNames = new KnownNames(this);
-  readonly reconnector: Reconnector = new Reconnector(this.pool);
+  readonly reconnector: Reconnector = new Reconnector(this.pool, undefined, (one) =>
+    this.logDebug(one, "trying again"),
+  );
   /** True once `dispose` has been called. */
   isClosed = false;
   private readonly sessionHost: SessionHost;
+  private readonly stopLogging: () => void;
   private loadedMonitors: Promise<Monitors> | undefined;
   private loadedContainers: Promise<Containers> | undefined;
 
@@ -76,6 +80,29 @@ export class Observer extends Sessions {
       },
       log: (line) => host.log(line, "info"),
     });
+    this.stopLogging = onUnexpectedError((entry) => host.log(entry, "error"));
+    this.pool.onDidChange((connection) => {
+      const state = this.pool.state(connection);
+      this.logDebug(connection, state.state === "failed" ? `failed (${state.failure.code})` : state.state);
+    });
+  }
+
+  private logDebug(connection: Connection, line: string): void {
+    this.host.log(`${connectionKey(connectionAddress(connection))}: ${line}`, "debug");
+  }
+
+  /** How the last request to the container engine has ended, in the words of a problem report. It asks no engine. */
+  async describeEngine(): Promise<string> {
+    if (!this.usesEngine()) return "turned off, or the workspace is not trusted";
+    return (await this.loadedContainers)?.engine.outcome ?? "not used yet";
+  }
+
+  private usesEngine(): boolean {
+    return this.host.containers?.isTrusted() === true && this.host.setting<boolean>("containers", "enabled", true);
+  }
+
+  async hasStoredSecret(system: System, connection: Connection, field: string): Promise<boolean> {
+    return Boolean(await this.host.storedSecret?.(system, connection, field).catch(() => undefined));
   }
 
   override children(address: Address, request: PageRequest, signal: AbortSignal): Promise<Page> {
@@ -152,7 +179,8 @@ export class Observer extends Sessions {
   /** The monitors of health, lag and locks. Their code is loaded with the first call. */
   monitors(): Promise<Monitors> {
     const { pool, profiles, consent, host, actions, programs } = this;
-    const report = (error: unknown) => host.log(withoutSecrets(errorMessage(error)), "error");
+    const report = (error: unknown) =>
+      isUnexpected(error) ? noteUnexpected(error) : host.log(withoutSecrets(errorMessage(error)), "error");
     this.loadedMonitors ??= import("./create-monitors").then(({ createMonitors }) =>
       createMonitors({ host, pool, profiles, consent, actions, programs, report }),
     );
@@ -162,8 +190,7 @@ export class Observer extends Sessions {
   /** The container engine and the relays. Their code is loaded with the first call. */
   containers(): Promise<Containers> {
     const { host } = this;
-    const isEnabled = () =>
-      host.containers?.isTrusted() === true && host.setting<boolean>("containers", "enabled", true);
+    const isEnabled = () => this.usesEngine();
     const engineHost = { environment: host.environment, isEnabled, timeout: () => host.timeout() };
     this.loadedContainers ??= import("../connections/containers/containers").then(
       ({ Containers }) => new Containers(engineHost, host.containers?.relays ?? false),
@@ -203,6 +230,7 @@ export class Observer extends Sessions {
   /** Stops the monitors and closes all sessions. */
   async dispose(): Promise<void> {
     this.isClosed = true;
+    this.stopLogging();
     this.reconnector.dispose();
     this.programs.dispose();
     (await this.loadedMonitors)?.dispose();

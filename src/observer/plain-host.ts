@@ -67,7 +67,7 @@ export function createPlainObserver(options: PlainHostOptions): Observer {
       const value = settings[`clusterObserver.${system}.${name}`];
       return typeof value === typeof fallback ? (value as T) : fallback;
     },
-    log: (line) => log?.(line),
+    log: (line, level) => (level === "debug" ? undefined : log?.(line)),
     schemaFiles: schemaFolder === undefined ? undefined : new FolderSchemas(schemaFolder),
   });
 }

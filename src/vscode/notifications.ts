@@ -16,6 +16,7 @@ import { findMissingSubject, REGISTER_SCHEMA } from "../core/edits/register-sche
 import { errorMessage, hasCode, isFailure, paragraph } from "../core/failure";
 import { withoutSecrets } from "../core/secrets/known-secrets";
 import type { ContainerRemedy } from "../core/text";
+import { isUnexpected, mayBeBug, noteUnexpected } from "../core/unexpected-errors";
 import { escapeMarkup } from "./escape-markup";
 import { localize } from "./localize";
 import { SECTION } from "./settings";
@@ -56,6 +57,12 @@ export async function copy(text: string, message: string): Promise<void> {
 export function explain(error: unknown): string {
   if (!isFailure(error)) return shown(withoutSecrets(errorMessage(error)));
   return paragraph(error, localize);
+}
+
+/** Logs an error. An unexpected one has the level "error" and its stack. */
+export function logError(error: unknown, log: LogOutputChannel, level: "warn" | "error"): void {
+  if (isUnexpected(error)) noteUnexpected(error);
+  else log[level](explain(error));
 }
 
 /** Leaves out advice that only describes the map, which the button proposes. The log has it. */
@@ -132,11 +139,20 @@ export async function report(
   retry?: () => unknown,
 ): Promise<void> {
   if (hasCode(error, "cancelled")) return;
-  log.error(explain(error));
+  logError(error, log, "error");
   const offered = (error instanceof Error && offers.get(error)) || [];
   const showLog = { title: l10n.t("Show Log"), run: async () => log.show() };
+  const reportProblem = mayBeBug(error)
+    ? { title: l10n.t("Report a Problem…"), run: async () => commands.executeCommand(`${SECTION}.reportProblem`) }
+    : undefined;
   // A notification has room for four short buttons.
-  const actions: readonly Action[] = [action ?? toUserAction(error), toLinkAction(error), ...offered, showLog]
+  const actions: readonly Action[] = [
+    action ?? toUserAction(error),
+    toLinkAction(error),
+    ...offered,
+    showLog,
+    reportProblem,
+  ]
     .filter((one) => one !== undefined)
     .slice(0, offered.length ? 4 : undefined);
   const message = actions.some(({ title }) => title === localize(MAP_ADDRESSES))

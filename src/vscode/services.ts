@@ -1,5 +1,15 @@
 import { join } from "node:path";
-import { commands, type ExtensionContext, env, type LogOutputChannel, l10n, window, workspace } from "vscode";
+import {
+  commands,
+  type ExtensionContext,
+  env,
+  type LogOutputChannel,
+  l10n,
+  UIKind,
+  version,
+  window,
+  workspace,
+} from "vscode";
 import type { Question } from "../connections/consent";
 import { findComposeFile } from "../connections/project/compose-file";
 import { RunningProfiles } from "../connections/running/running-profiles";
@@ -15,6 +25,7 @@ import {
 } from "../connections/stored";
 import { shown } from "../core/bytes";
 import { systemClock } from "../core/deadline";
+import { formatVersions } from "../core/versions";
 import { createObserver, type Observer } from "../observer/observer";
 import { findSystem } from "../systems/index";
 import { Interruptions } from "./access/interruptions";
@@ -73,8 +84,27 @@ export interface Services {
 
 const loadEditorAccess = async () => (await import("./access/editor-access")).editorAccess;
 
+/** Any other name of a remote is left out: in code-server, it is the host. */
+const REMOTE_KINDS = [
+  "ssh-remote",
+  "wsl",
+  "dev-container",
+  "attached-container",
+  "k8s-container",
+  "codespaces",
+  "tunnel",
+];
+
+export function formatEditorVersions(): string {
+  const { remoteName } = env;
+  const kind = REMOTE_KINDS.find((one) => one === remoteName) ?? "other";
+  const place = remoteName === undefined ? "local" : `remote: ${kind}`;
+  return formatVersions(`${env.appName} ${version} (${env.uiKind === UIKind.Web ? "browser" : "desktop"}, ${place})`);
+}
+
 export function createServices(context: ExtensionContext): Services {
   const log = window.createOutputChannel("Cluster Observer", { log: true });
+  log.info(formatEditorVersions());
   const project = new ProjectStore(context.workspaceState);
   const running = new RunningProfiles();
   setProfileStores(project, running);

@@ -10,7 +10,8 @@ export const WEBVIEW_OPTIONS = { enableScripts: true, enableForms: false, localR
 export function webviewHtml(extension: Uri, bundle: "panel" | "data", title: string): string {
   const read = (file: string) => readFileSync(Uri.joinPath(extension, "dist", file).fsPath, "utf8");
   return page({
-    script: read(`${bundle}.js`),
+    // With a name of its own, the script has its own lines in a stack, and not those of the page.
+    script: `${read(`${bundle}.js`)}\n//# sourceURL=dist/${bundle}.js`,
     style: read(`${bundle}.css`),
     // Each page has its own nonce, which other pages cannot know.
     nonce: randomBytes(24).toString("base64url"),

@@ -40,7 +40,8 @@ async function connect(code: FailureCode | undefined, values: Values = {}, isPro
     values: { url: "redis://localhost", ...values },
   };
   pool.configure([connection]);
-  const reconnector = new Reconnector(pool, clock);
+  const retries: Connection[] = [];
+  const reconnector = new Reconnector(pool, clock, (one) => retries.push(one));
   reconnector.addViewer(() => world.isVisible);
   await pool.run(ADDRESS, NEVER, async () => {}).catch(() => {});
   pool.onDidChange(() => world.events.push(pool.state(connection).state));
@@ -53,6 +54,7 @@ async function connect(code: FailureCode | undefined, values: Values = {}, isPro
     pool,
     connection,
     reconnector,
+    retries,
     failRequest,
     getKind: () => getOutage(pool.state(connection))?.kind,
   };
@@ -60,9 +62,10 @@ async function connect(code: FailureCode | undefined, values: Values = {}, isPro
 
 describe("Reconnector", () => {
   it("tries a local server every few seconds without a flicker, and says once that it is back", async () => {
-    const { clock, world, getKind } = await connect("refused");
+    const { clock, world, getKind, retries } = await connect("refused");
     await clock.pass(12_000);
     assert.deepEqual([world.seconds, world.events, getKind()], [[0, 3, 6, 9, 12], [], "notRunning"]);
+    assert.equal(retries.length, 4);
     world.code = undefined;
     await clock.pass(3_000);
     assert.deepEqual([world.events, clock.pending], [["connected", "returned"], []]);

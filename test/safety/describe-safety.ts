@@ -12,6 +12,7 @@ import { zookeeperFixture } from "./fixtures/zookeeper";
 import { canarySuite } from "./suites/canary";
 import { maskingSuite } from "./suites/masking";
 import { offersSuite } from "./suites/offers";
+import { reportSuite } from "./suites/report";
 import { sentSuite } from "./suites/sent";
 import { traceSuite } from "./suites/trace";
 import { recordVisit, type Visit } from "./suites/visit";
@@ -27,7 +28,7 @@ const FIXTURES: Readonly<Record<string, StartFixture>> = {
   zookeeper: zookeeperFixture,
 };
 
-/** Declares the trace, sent-log, offers, canary and masking suites of a system. They share one server. */
+/** Declares the trace, sent-log, offers, canary, report and masking suites of a system. They share one server. */
 export function describeSafety(system: System): void {
   describe(`safety of ${system.title}`, () => {
     const cleanups: (() => unknown)[] = [];
@@ -59,6 +60,7 @@ export function describeSafety(system: System): void {
     describe("sent log", () => sentSuite(system, getFixture, getVisit));
     describe("offers", () => offersSuite(system, getFixture));
     describe("canary", () => canarySuite(system, getFixture));
+    describe("problem report", () => reportSuite(system, getFixture));
     describe("masking", () => maskingSuite(system, getFixture));
   });
 }

@@ -42,6 +42,8 @@ interface Listing {
  * One that has responded and then fails is, since a connection may depend on knowing who has a port.
  */
 export class ContainerEngine {
+  /** How the last request for a list has ended, in the words of a problem report. */
+  outcome?: string;
   private client?: EngineClient;
   private listing?: Listing;
   private readonly lists = new SharedTask<Listing>();
@@ -117,11 +119,22 @@ export class ContainerEngine {
 
   private async requestList(signal: AbortSignal): Promise<Listing> {
     const startedAt = performance.now();
-    this.client = await this.connect(signal);
-    const containers = this.client && (await this.readList({}, signal).catch(unlessDenied));
-    if (!containers) return { containers, startedAt };
+    let containers: readonly Container[] | undefined;
+    try {
+      this.client = await this.connect(signal);
+      containers = this.client && (await this.readList({}, signal).catch(unlessDenied));
+    } catch (error) {
+      if (isFailure(error) && !signal.aborted) this.outcome = `failed (${error.code})`;
+      throw error;
+    }
+    if (!containers) {
+      const absence = startedAt < this.silentUntil ? "does not respond" : "not found, or no access to its socket";
+      this.outcome = this.client ? "denies access" : absence;
+      return { containers, startedAt };
+    }
     this.ownIds ??= await readOwnContainerIds();
     const isOutside = containers.some(({ id }) => this.ownIds?.includes(id));
+    this.outcome = isOutside ? "not used, since this process runs in one of its containers" : "works";
     return { containers: isOutside ? undefined : containers, startedAt };
   }
 

@@ -60,12 +60,18 @@ export class Programs {
   private readonly looks = new Map<string, Looks>();
   private readonly clock: Clock;
   private readonly lifetime = new AbortController();
+  private readerOutcome?: string;
 
   constructor(private readonly parts: ProgramsParts) {
     this.clock = parts.clock ?? systemClock;
     const changed = () => this.listeners.fire();
     this.runs = new RunLog({ clock: this.clock, store: parts.store, changed });
     this.containers = parts.engine && new ContainerSource(parts.engine, this.clock, this.lifetime.signal, changed);
+  }
+
+  /** How the last look at the processes has ended, in the words of a problem report. */
+  describeReader(): string {
+    return this.parts.mayList() ? (this.readerOutcome ?? "not used yet") : "turned off";
   }
 
   /** What is known now. The processes are those of the last look. */
@@ -164,6 +170,7 @@ export class Programs {
         signal,
         attached.flatMap(({ debugPort }) => debugPort ?? []),
       );
+      this.readerOutcome = "works";
       looks.nextAt = this.clock.now() + Math.max(MIN_REST_MS, (this.clock.now() - startedAt) * REST_FACTOR);
       const connected = looks.list.processes.filter(({ goneAt }) => goneAt === undefined);
       for (const run of paused) this.runs.addClients(run, key, connected);
@@ -178,6 +185,7 @@ export class Programs {
       looks.nextAt = this.clock.now() + FAILURE_REST_MS;
       // The message of an error may quote a command line.
       const { code, name } = Object(error);
+      this.readerOutcome = `failed (${code ?? name})`;
       if (!this.lifetime.signal.aborted)
         this.parts.log(`The processes of this machine cannot be listed (${code ?? name}).`);
     }

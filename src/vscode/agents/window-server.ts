@@ -6,7 +6,7 @@ import { listen } from "../../agents/bridge/listen";
 import { FOLDER_VARIABLE, findWindowsFolder, WINDOW_VARIABLE } from "../../agents/bridge/window-files";
 import { errorMessage, Failure } from "../../core/failure";
 import { text, verbatim } from "../../core/text";
-import { explain } from "../notifications";
+import { logError } from "../notifications";
 import type { Services } from "../services";
 
 export interface WindowServer {
@@ -38,7 +38,7 @@ export async function startWindowServer(context: vscode.ExtensionContext, servic
     throw new Failure({ code: "forbidden", what, why: verbatim(errorMessage(error)) });
   });
   // Neither a launcher that cannot be written nor Cursor's API may stop the other clients.
-  const warn = (error: unknown) => log.warn(explain(error));
+  const warn = (error: unknown) => logError(error, log, "warn");
   await updateLauncher(context).catch(warn);
   const useCursor = async (use: (cursor: CursorMcp) => void) => {
     const cursor = (vscode as { cursor?: { mcp?: CursorMcp } }).cursor?.mcp;

@@ -1,4 +1,5 @@
 import { Disposable, l10n, type WebviewPanel } from "vscode";
+import { noteUnexpected } from "../../core/unexpected-errors";
 import type { CommandEvent, CommandRequest, PageCommand } from "../../webview/shared/page-commands";
 
 /** A webview that is still loading loses its messages, so a command waits no longer than this for its result. */
@@ -39,6 +40,7 @@ export function listenToPage(panel: WebviewPanel, receive: (message: unknown) =>
     { dispose: () => pages.delete(page) },
     panel.webview.onDidReceiveMessage((message: CommandEvent | undefined) => {
       if (message?.type === "focused") page.focusedAt = performance.now();
+      else if (message?.type === "uncaught") noteUnexpected(message);
       else if (message?.type === "commandResult") for (const end of waiting.splice(0)) end(message.isDone === true);
       else receive(message);
     }),

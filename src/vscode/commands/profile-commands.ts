@@ -15,7 +15,7 @@ import {
 import { findProfile } from "../documents/access";
 import { allowEditing } from "../edits/allow-editing";
 import { escapeMarkup } from "../escape-markup";
-import { confirm, copy, explain } from "../notifications";
+import { confirm, copy, logError } from "../notifications";
 import { removeProfile } from "../profiles/profile-settings";
 import type { SentView } from "../sent-view";
 import type { Services } from "../services";
@@ -66,7 +66,7 @@ export function profileCommands(
     // Not awaited: expanding a row waits for its server.
     for (const connection of added) {
       const view = viewAt(views, connectionAddress(connection), observer);
-      view?.revealNew(connection).catch((error: unknown) => services.log.warn(explain(error)));
+      view?.revealNew(connection).catch((error: unknown) => logError(error, services.log, "warn"));
       // Its row reports a failure.
       if (mayConnect(connection))
         observer.check(connectionAddress(connection), new AbortController().signal).catch(() => {});

@@ -4,7 +4,7 @@ import { type Address, formatAddress, parseAddress } from "../../core/address";
 import { Failure } from "../../core/failure";
 import { text } from "../../core/text";
 import { formatPlaces } from "../../core/wording/place-names";
-import { explain, report } from "../notifications";
+import { logError, report } from "../notifications";
 
 /**
  * Stores which edits are being applied, so that the next start can name those that did not finish. A reload ends an
@@ -51,7 +51,7 @@ export class RunningEdits {
     if (this.isDisposed) return;
     this.state
       .update(RUNNING_EDITS_KEY, this.edits.size ? [...this.edits] : undefined)
-      .then(undefined, (error: unknown) => this.log.error(explain(error)));
+      .then(undefined, (error: unknown) => logError(error, this.log, "error"));
   }
 }
 

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { type Disposable, type ExtensionContext, workspace } from "vscode";
 import { UNDO_FOLDER } from "../../connections/stored";
 import type { UndoStore } from "../../observer/edits/undo/undo-store";
-import { explain } from "../notifications";
+import { logError } from "../notifications";
 import type { Services } from "../services";
 import { getWorkspaceId, SECTION, settings, UNDO_SIZE } from "../settings";
 
@@ -28,7 +28,7 @@ export class UndoCopies {
       if (!existsSync(this.folder)) return;
       this.open()
         .then((store) => store.prune())
-        .catch((error: unknown) => this.services.log.error(explain(error)));
+        .catch((error: unknown) => logError(error, this.services.log, "error"));
     };
     prune();
     const timer = setInterval(prune, PRUNE_INTERVAL);

@@ -5,7 +5,7 @@ import { hasCode, isFailure } from "../../core/failure";
 import { findSystem } from "../../systems/index";
 import { needsStoredSecret } from "../../systems/kit/connection/relevant-secrets";
 import { escapeMarkup } from "../escape-markup";
-import { type Action, explain, toLinkAction } from "../notifications";
+import { type Action, explain, logError, toLinkAction } from "../notifications";
 import type { Services } from "../services";
 import { loadSetup } from "./load-setup";
 
@@ -17,7 +17,7 @@ export async function offerTest(
   retry?: () => void,
 ): Promise<void> {
   if (hasCode(error, "cancelled")) return;
-  services.log.error(explain(error));
+  logError(error, services.log, "error");
   const again = l10n.t("Try Again");
   const test = l10n.t("Test Connection");
   const fix = toLinkAction(error, connectionAddress(connection)) ?? toPasswordAction(services, connection, error);

@@ -6,6 +6,7 @@ import { useDetailsSide, useModelState } from "../shared/hooks";
 import type { KeptWidths } from "../shared/kept-widths";
 import { ignoreLateFocus } from "../shared/late-focus";
 import { Menu, MenuContext, type MenuRequest } from "../shared/menu";
+import { reportErrors } from "../shared/report-errors";
 import type { SashPositions } from "../shared/sash";
 import { limitSelectAll } from "../shared/select-all";
 import { Body } from "./body";
@@ -21,6 +22,7 @@ import "../shared/count.css";
 import "./data.css";
 
 const vscode = acquireVsCodeApi<FromData, KeptChoices & SashPositions & KeptWidths>();
+reportErrors(vscode);
 const view = new KeptView({
   send: (message) => vscode.postMessage(message),
   read: () => vscode.getState(),

@@ -8,6 +8,7 @@ import { GroupTable } from "../shared/group-table";
 import { useDetailsSide, useModelState } from "../shared/hooks";
 import { ignoreLateFocus } from "../shared/late-focus";
 import { Menu, MenuContext, type MenuRequest } from "../shared/menu";
+import { reportErrors } from "../shared/report-errors";
 import { Sash } from "../shared/sash";
 import { limitSelectAll } from "../shared/select-all";
 import { focusTable, useTableFocus } from "../shared/table-focus";
@@ -45,6 +46,7 @@ import "./tiles.css";
 import "./search/search.css";
 
 const vscode = acquireVsCodeApi<FromPanel | FromGrid, SavedState>();
+reportErrors(vscode);
 
 /** A table with at most so many rows leaves most of the page to long details. */
 const MAX_SHORT_TABLE_ROWS = 6;

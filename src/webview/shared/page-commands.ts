@@ -12,6 +12,8 @@ export interface CommandRequest {
 export type CommandEvent =
   /** VS Code tells the host which tab is active, but not whether it has the focus. */
   | { readonly type: "focused" }
+  /** An error that the page has not caught, for the log. */
+  | { readonly type: "uncaught"; readonly name: string; readonly message: string; readonly stack?: string }
   /** `isDone` is false if the page had nothing to refresh, to clear or to act on. */
   | { readonly type: "commandResult"; readonly isDone: boolean };
 

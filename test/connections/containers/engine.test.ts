@@ -288,3 +288,23 @@ describe("the client of a container engine", () => {
     assert.equal((await socket.toArray()).join(""), "first bytes");
   });
 });
+
+describe("the outcome for a problem report", () => {
+  useEngine();
+
+  it("says how the last request for a list has ended", async () => {
+    const engine = fake.connect();
+    const list = () =>
+      engine.list(NEVER).then(
+        () => engine.outcome,
+        () => engine.outcome,
+      );
+    assert.equal(await list(), "works");
+    fake.faults.set(LIST, (response) => sendJson(response, 403, { message: SECRET }));
+    assert.equal(await list(), "denies access");
+    fake.faults.set(LIST, (response) => sendJson(response, 500, { message: SECRET }));
+    assert.equal(await list(), "failed (unavailable)");
+    await fake.stop();
+    assert.match((await list()) ?? "", /^not found/);
+  });
+});

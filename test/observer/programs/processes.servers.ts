@@ -191,6 +191,7 @@ describe("the processes that are connected to a server", () => {
     await programs.look(root("local", "redis"));
     assert.deepEqual(programs.getFacts(root("local", "redis")).programs, []);
     assert.deepEqual(lines, ["The processes of this machine cannot be listed (EACCES)."]);
+    assert.equal(programs.describeReader(), "failed (EACCES)");
   });
 
   it("include the parent of a pool, and not the workers that have inherited its socket", async () => {

@@ -1,6 +1,7 @@
 import { extname, join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { inSlices } from "../../../core/deadline";
+import { noteUnexpected } from "../../../core/unexpected-errors";
 import { perform, type Sorted, type SortTask } from "./sort-tasks";
 
 /** A task with at most this many names runs on the calling thread, because starting a worker would take longer. */
@@ -41,7 +42,7 @@ class SortThread {
       if (!this.waiting.length) this.end = setTimeout(() => void worker.terminate(), IDLE).unref();
     });
     // After an error the worker exits, and its pending tasks run on the calling thread.
-    worker.on("error", () => {});
+    worker.on("error", noteUnexpected);
     worker.on("exit", () => {
       if (this.worker === worker) this.worker = undefined;
       for (const tell of this.waiting.splice(0)) tell(undefined);

@@ -6,7 +6,7 @@ import { Listeners } from "../../../core/collections/listeners";
 import { same } from "../../../core/collections/same";
 import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
-import { explain } from "../../notifications";
+import { logError } from "../../notifications";
 import { SCAN_HOST } from "../../profiles/scan-host";
 import type { Services } from "../../services";
 import { CONTAINERS_ENABLED, SECTION } from "../../settings";
@@ -73,7 +73,7 @@ export class RunningContainers implements Disposable {
     const take = (containers: readonly Container[] | undefined) => {
       this.queue = this.queue
         .then(() => this.take(containers, signal))
-        .catch((error: unknown) => void (signal.aborted || this.services.log.warn(explain(error))));
+        .catch((error: unknown) => void (signal.aborted || logError(error, this.services.log, "warn")));
     };
     void this.services.observer.containers().then(({ engine }) => followContainers(engine, take, signal));
   }

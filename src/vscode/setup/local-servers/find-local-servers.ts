@@ -9,7 +9,7 @@ import { shown } from "../../../core/bytes";
 import type { System } from "../../../core/contract/system";
 import { systems } from "../../../systems/index";
 import { escapeMarkup } from "../../escape-markup";
-import { explain, inform, withProgress } from "../../notifications";
+import { inform, logError, withProgress } from "../../notifications";
 import { saveProfile } from "../../profiles/profile-settings";
 import type { Services } from "../../services";
 import { SECTION } from "../../settings";
@@ -63,7 +63,7 @@ export async function findLocalServers(services: Services, offer: OfferLoader): 
 
 async function listFound(services: Services, offer: OfferLoader, signal: AbortSignal): Promise<readonly FoundServer[]> {
   const { containers, groups } = await (await offer.loadRunning()).list(signal).catch((error: unknown) => {
-    if (!signal.aborted) services.log.warn(explain(error));
+    if (!signal.aborted) logError(error, services.log, "warn");
     return { containers: [], groups: [] };
   });
   const owners = groups.length ? await listOwners(services, signal) : new Map<string, string>();

@@ -1,5 +1,5 @@
 import { type Disposable, workspace } from "vscode";
-import { explain } from "../../notifications";
+import { logError } from "../../notifications";
 import type { Services } from "../../services";
 import type { Pane } from "../../tree/profiles-view";
 import type { RunningContainers } from "../containers/running-containers";
@@ -17,7 +17,7 @@ export class OfferLoader implements Disposable {
     private readonly services: Services,
     private readonly panes: readonly Pane[],
   ) {
-    const update = () => void this.update().catch((error: unknown) => services.log.warn(explain(error)));
+    const update = () => void this.update().catch((error: unknown) => logError(error, services.log, "warn"));
     this.subscriptions = [
       ...panes.map((pane) => pane.onDidChangeVisibility(update)),
       workspace.onDidGrantWorkspaceTrust(update),

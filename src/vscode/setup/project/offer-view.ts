@@ -19,7 +19,7 @@ import {
 } from "../../../connections/project/offer";
 import type { Connection } from "../../../core/contract/system";
 import { systems } from "../../../systems/index";
-import { explain, inform } from "../../notifications";
+import { inform, logError } from "../../notifications";
 import type { ProjectFiles } from "../../profiles/project-files";
 import type { Services } from "../../services";
 import { SECTION } from "../../settings";
@@ -69,7 +69,7 @@ export class OfferView implements Disposable {
     this.running.setShown(isShown);
     if (!isShown) return;
     this.enqueue(() => this.plan()).catch(
-      (error: unknown) => this.isDisposed || this.services.log.warn(explain(error)),
+      (error: unknown) => this.isDisposed || logError(error, this.services.log, "warn"),
     );
   }
 
