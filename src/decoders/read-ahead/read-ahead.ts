@@ -13,8 +13,8 @@ import type { ByteSource, RemoteFile } from "../table";
 import { FilePlan, MAX_PIECE_BYTES, type Piece } from "./file-plan";
 import type { Step, Steps } from "./steps";
 
-/** The most bytes that are requested or waiting before the reader reaches them. They last 10 s at 20 Mbit/s. */
-export const MAX_AHEAD_BYTES = 24 * 1024 * 1024;
+/** The most bytes that are requested or waiting before the reader reaches them. They last 13 s at 20 Mbit/s. */
+const MAX_AHEAD_BYTES = 32 * 1024 * 1024;
 const MAX_REQUESTS = 8;
 /** No further request starts while this much is under way, since each one takes a share of the link from a click. */
 const MAX_REQUESTED_BYTES = 4 * MAX_PIECE_BYTES;

@@ -109,7 +109,7 @@ export async function openSession(connection: Connection, context: SessionContex
     async read(address, range, signal) {
       const path = requireTarget(address);
       const read = () => readDocument(client, opened, path, address.part, range, call(signal));
-      const documentPart = await (range.isBackground ? background.run(signal, read) : read());
+      const documentPart = await (range.isBackground ? background.run(range.length, signal, read) : read());
       const isWhole = documentPart.begin === undefined && documentPart.next === undefined;
       const writable = isWhole && profile.access === "edit" && !path.includes(".snapshot");
       return { ...documentPart, ...(writable && { writable }), source: { name: joinPath(path), role: "value" } };

@@ -117,12 +117,12 @@ describe("reading a distant table ahead", () => {
   it("picks single rows from several files at a time, and by the index of their pages if there is one", async () => {
     const trips: number[] = [];
     for (const hasIndex of [false, true]) {
-      const shape = { groups: 1, pages: 40, pageRows: 10_000, hasIndex };
+      const shape = { groups: 1, pages: 40, pageRows: 20_000, hasIndex };
       const server = serveNumbers(4, shape);
       const table = await server.openTable();
       await countTable(table);
       const before = server.trips;
-      const indexes = [0, 1, 2, 3].map((file) => file * countRows(shape) + 345_678);
+      const indexes = [0, 1, 2, 3].map((file) => file * countRows(shape) + 690_123);
       const rows = [];
       for await (const row of pickRows(table, indexes, () => assert.fail(), NEVER)) rows.push(row);
       assert.deepEqual(
@@ -152,12 +152,12 @@ describe("reading a distant table ahead", () => {
     await scanning;
   });
 
-  it("fetches no more ahead than has been read, and at most 24 MB", async () => {
+  it("fetches no more ahead than has been read, and at most 32 MB", async () => {
     for (const [read, ahead] of [
       [2 * MB, 3 * MB],
-      [32 * MB, 25 * MB],
+      [40 * MB, 33 * MB],
     ] as const) {
-      const server = serveNumbers(1, { ...LARGE, groups: read > 2 * MB ? 32 : 8 });
+      const server = serveNumbers(1, { ...LARGE, groups: read > 2 * MB ? 42 : 8 });
       const { batches } = await pauseAt(server, read / 4);
       assert.ok(server.bytes > read + ahead / 3 && server.bytes <= read + ahead + MB, `${server.bytes / MB}`);
       await batches.return(undefined);

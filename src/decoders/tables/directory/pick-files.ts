@@ -4,8 +4,8 @@ import type { Row } from "../../table";
 
 /** The most files that are read at the same time. Each keeps a page of every column in memory. */
 const MAX_PARALLEL_FILES = 4;
-/** A file with more picked rows is read alone. It needs most of its pages, which are then fetched ahead. */
-const MAX_PARALLEL_ROWS = 100;
+/** A file with more picked rows needs most of its pages, which are then fetched ahead. Only one such file waits. */
+const MAX_SPARSE_ROWS = 100;
 
 /** The rows that a pick takes from one file. */
 export interface FilePick {
@@ -24,15 +24,16 @@ export async function* pickFromFiles(picks: AsyncIterable<FilePick>, signal: Abo
   const begun: BegunPick[] = [];
   try {
     for await (const pick of picks) {
-      const isParallel = pick.isRemote && pick.rows <= MAX_PARALLEL_ROWS && findReadAhead(signal) !== undefined;
-      while (begun.length >= (isParallel ? MAX_PARALLEL_FILES : 1)) if (!(yield* finishFirst(begun))) return;
+      const isDense = pick.rows > MAX_SPARSE_ROWS;
+      const parallel = pick.isRemote && findReadAhead(signal) ? (isDense ? 2 : MAX_PARALLEL_FILES) : 1;
+      while (begun.length >= parallel) if (!(yield* finishFirst(begun))) return;
       const inner = combineSignals(signal, stop.signal);
-      const rows = readingAhead(inner, (own) => pick.read(own), pick.rows > MAX_PARALLEL_ROWS);
+      const rows = readingAhead(inner, (own) => pick.read(own), isDense);
       const first = rows.next();
       // The failure is thrown when the file has its turn.
       first.catch(() => {});
       begun.push({ count: pick.rows, rows, first });
-      if (!isParallel && !(yield* finishFirst(begun))) return;
+      if (parallel === 1 && !(yield* finishFirst(begun))) return;
     }
     while (begun.length > 0) if (!(yield* finishFirst(begun))) return;
   } finally {
