@@ -5,6 +5,7 @@ import { fetchFromConda } from "../../dev/servers/conda";
 import { LIBS } from "../../dev/servers/folders";
 import { redisCli } from "../../dev/servers/redis";
 import type { RedisServer } from "../../dev/servers/shared";
+import { COUNTING_LINK, Link } from "../support/link";
 import { ownServer } from "../systems/redis/own-server";
 import { bundle } from "./bundle";
 import { tenths, thousandths } from "./figures";
@@ -32,6 +33,12 @@ export async function run(options: BenchOptions): Promise<object> {
         const redisCli = await prepareCli(server, keys, smoke);
         const medians = await alternate({ ours, bareSocket, redisCli }, planRounds(smoke, 9));
         return { ...medians, wholeProcessRatio: thousandths(Number(medians.ours.processMs) / medians.redisCli.ms) };
+      },
+      // A distant server gets larger calls, which are timed.
+      async distantIndex() {
+        const link = new Link(COUNTING_LINK);
+        const distant = await prepareIndex({ ...server, port: await link.relay(server.port) }, keys);
+        return alternate({ ours: distant, near: ours }, planRounds(smoke, 3, 0)).finally(() => link.close());
       },
       // Apart from the others, because the third client slows them down.
       async ping() {

@@ -26,7 +26,9 @@ import {
   serverMessage,
   unexpected,
 } from "./replies";
+import { encodeReply } from "./resp";
 import { ScanReply } from "./scan-reply";
+import { type TimedScan, TimedScanReply } from "./timed-scan-reply";
 
 export interface ClientOptions {
   /** the server's name in messages: "Redis at localhost:6379" */
@@ -66,6 +68,7 @@ export type Outcome = Reply | Failure;
 
 /** Largest answer in bytes, so that it cannot fill the memory of the editor. */
 export const MAX_REPLY_BYTES = 64 * 1024 * 1024;
+export const TIME: Command = ["TIME"];
 const LINE_END = 0x0a;
 const MAX_STATUS_LENGTH = 1_000;
 
@@ -181,12 +184,25 @@ export class Client {
     const outcome = await this.inTime<Scanned | Failure>(signal, async () => {
       const refusal = this.options.hangUps?.refusal(command);
       if (refusal) return refusal;
+      // The library's commands would wait for other scans too, so the fast reader is worth the same wait.
+      for (let awaited: unknown; this.underWay && awaited !== this.alone; await awaited) awaited = this.alone;
       if (!this.underWay && !this.options.onMessage) return this.scanAlone(command);
       const [reply = null] = await this.send([command]);
       return isFailure(reply) ? reply : scanIn(reply);
     });
     if (isFailure(outcome)) throw outcome;
     return outcome;
+  }
+
+  /** Like `scan`, between two TIMEs in the same packet. It is for a distant server, so later commands do not wait for it. */
+  scanTimed(command: Command, signal: AbortSignal): Promise<readonly [Outcome, Scanned | Failure, Outcome]> {
+    const commands = [TIME, command, TIME];
+    return this.inTime(signal, async () => {
+      const isRefused = commands.some((one) => this.options.hangUps?.refusal(one));
+      if (!this.underWay && !this.options.onMessage && !isRefused) return this.scanTimedAlone(commands);
+      const [before = null, reply = null, after = null] = await this.send(commands);
+      return [before, isFailure(reply) ? reply : scanIn(reply), after];
+    });
   }
 
   /** Undefined if other commands are under way, whose replies the library has to read: use `batch` then. */
@@ -328,6 +344,25 @@ export class Client {
     this.alone = scanning.catch(() => {});
     const [outcome] = await scanning;
     return outcome ?? this.failure(undefined);
+  }
+
+  private async scanTimedAlone(commands: readonly Command[]): ReturnType<Client["scanTimed"]> {
+    const reply = new TimedScanReply();
+    const read = (chunk: Buffer) => {
+      const responses = reply.push(chunk);
+      if (reply.scan.announcedBytes <= MAX_REPLY_BYTES) return responses;
+      this.closeAsTooLarge(reply.scan.announcedBytes);
+      return undefined;
+    };
+    const write = () => {
+      const reading = this.redis.sendAlone(Buffer.concat(commands.map(encodeReply)), read, () => reply.rest);
+      const take = (response: TimedScan[number]) => {
+        this.startReply();
+        return response instanceof Error ? this.refuse(response) : response;
+      };
+      return commands.map((_, at) => reading.then((responses) => take(responses[at] ?? null), this.refuse));
+    };
+    return (await this.counted(() => this.exchange(commands, write))) as [Outcome, Scanned | Failure, Outcome];
   }
 
   /** Sends the commands to the server, except those on which it would hang up. */

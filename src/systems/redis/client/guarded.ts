@@ -37,8 +37,9 @@ export class GuardedRedis extends Redis {
   /**
    * Sends one command or an encoded pipeline, and has `read` take its answer instead of the library, chunk by chunk, until it returns something. Only
    * while nothing else is under way.
+   * @param getRest Returns the bytes after the response, if the library may send commands meanwhile.
    */
-  sendAlone<T>(request: Command | Buffer, read: (chunk: Buffer) => T | undefined): Promise<T> {
+  sendAlone<T>(request: Command | Buffer, read: (chunk: Buffer) => T | undefined, getRest?: () => Buffer): Promise<T> {
     const { stream } = this;
     const [library] = stream.listeners("data") as ((chunk: Buffer) => void)[];
     return new Promise((resolve, reject) => {
@@ -57,6 +58,8 @@ export class GuardedRedis extends Redis {
           if (reply === undefined) return;
           end();
           resolve(reply);
+          const rest = getRest?.();
+          if (rest?.length) library?.(rest);
         } catch (error) {
           end();
           reject(error);

@@ -40,6 +40,13 @@ export class ScanReply {
   /** the number that `length` has read */
   private value = 0;
 
+  /** @param isFollowed True if further responses follow, whose first bytes are then in `rest`. */
+  constructor(private readonly isFollowed = false) {}
+
+  get rest(): Buffer {
+    return this.bytes.subarray(this.at, this.used);
+  }
+
   /**
    * Takes the next bytes. Returns the answer once it is complete. Throws an error of the server as a `ReplyError`, as the
    * library does, and a `Failure` where the bytes are no such answer.
@@ -53,8 +60,8 @@ export class ScanReply {
       this.items.push(end - this.value, end);
       this.at = end + 2;
     }
-    if (this.used > this.at || this.cursor === undefined) throw unexpected("nothing more");
-    this.items.bytes = this.bytes.subarray(0, this.used);
+    if ((this.used > this.at && !this.isFollowed) || this.cursor === undefined) throw unexpected("nothing more");
+    this.items.bytes = this.bytes.subarray(0, this.at);
     return new PackedScan(this.cursor, this.items);
   }
 

@@ -1,7 +1,7 @@
 import { isFailure } from "../../../core/failure";
 import type { Command } from "../allowed";
-import type { Client, Outcome } from "./client";
-import { type Scanned, scanIn } from "./replies";
+import { type Client, type Outcome, TIME } from "./client";
+import type { Scanned } from "./replies";
 
 /** A server that has ever responded faster than this is near, so that larger steps would gain little. */
 const MIN_DISTANT_MS = 5;
@@ -9,7 +9,6 @@ const MIN_DISTANT_MS = 5;
 const MIN_SLOW_CALLS = 2;
 /** How long plain round trips are tried before the link counts as slow. A busy process also makes calls slow. */
 const MAX_PROBING_MS = 40;
-const TIME: Command = ["TIME"];
 
 /**
  * Measures what SCAN costs a distant server, by sending TIME before and after it in the same packet. Our own clock
@@ -52,11 +51,11 @@ export class ScanTimer {
 
   private async measure(client: Client, command: Command, signal: AbortSignal): Promise<Scanned> {
     if (!this.hasClock) return Object.assign(await client.scan(command, signal), { serverMs: "unknown" as const });
-    const [before, reply = null, after] = await client.batch([TIME, command, TIME], signal);
-    if (isFailure(reply)) throw reply;
+    const [before, scanned, after] = await client.scanTimed(command, signal);
+    if (isFailure(scanned)) throw scanned;
     const serverMs = parseTime(after) - parseTime(before);
     this.hasClock = !Number.isNaN(serverMs);
-    return { ...scanIn(reply), serverMs: serverMs > 0 ? serverMs : "unknown" };
+    return Object.assign(scanned, { serverMs: serverMs > 0 ? serverMs : ("unknown" as const) });
   }
 }
 

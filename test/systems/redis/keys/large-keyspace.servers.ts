@@ -16,7 +16,7 @@ import { ManualClock } from "../../../support/manual-clock";
 import { NEVER } from "../../../support/session";
 import { joinCluster } from "../join-cluster";
 import { locksOf, stopAll } from "../locks/masters";
-import { allRows, database, withSession } from "../opened";
+import { allRows, database, keyAt, withSession } from "../opened";
 import { type OwnServer, ownServer, writer } from "../own-server";
 
 const TOKEN = "a6bc18c6a3c62ca8dd9ae91c1c74e3b5";
@@ -108,6 +108,23 @@ describe("the scans of a large keyspace", () => {
     assert.ok(calls >= 24 && calls <= 28, `${calls}`);
     assert.match(await client.info("commandstats"), /cmdstat_time:.*rejected_calls=1,/);
   });
+
+  it("share a distant server's connection with a read, and each gets its own responses", () =>
+    useDistant(async (session) => {
+      const request = { patterns: ["lock:*"], filter: scanFilter([]), budget: 1e6 };
+      const reads: Promise<string>[] = [];
+      const read = async () => (await session.read(keyAt(0, "invoice:7"), { offset: 0, length: 100 }, NEVER)).bytes;
+      link.onRequest = (chunk) => {
+        if (/TIME.*SCAN/is.test(`${chunk}`)) reads.push(read().then((bytes) => `${Buffer.from(bytes)}`));
+      };
+      const distant = await locksOf(session)
+        .discover(request, NEVER)
+        .finally(() => {
+          link.onRequest = () => {};
+        });
+      assert.deepEqual([...new Set(await Promise.all(reads))], [TOKEN]);
+      assert.deepEqual(distant, await use((near) => locksOf(near).discover(request, NEVER)));
+    }));
 
   it("inspect few keys for a summary, which still sees a new lock", async () => {
     await client.persist("invoice:7");
