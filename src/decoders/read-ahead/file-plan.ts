@@ -13,7 +13,12 @@ export interface Piece {
   isReached?: boolean;
 }
 
+/** The key of a plan that reads all of a file. */
+export const SEQUENTIAL = "";
+
 export const MAX_PIECE_BYTES = 1024 * 1024;
+/** Text is parsed so fast that smaller requests would add much to the time on a near server. */
+const SEQUENTIAL_PIECE_BYTES = 2 * MAX_PIECE_BYTES;
 const MIN_PIECE_BYTES = 64 * 1024;
 /** The first pieces of a read grow from this size, so that an early match costs little. */
 const FIRST_PIECE_BYTES = 256 * 1024;
@@ -83,7 +88,8 @@ export class FilePlan {
   private add(ranges: Step): void {
     const step = this.planned++;
     const large = ranges.filter(({ start, end }) => end - start > MIN_PIECE_BYTES).length;
-    const maxBytes = Math.max(MIN_PIECE_BYTES, Math.min(MAX_PIECE_BYTES, Math.ceil(MAX_REACHED_BYTES / large)));
+    const usualBytes = this.key === SEQUENTIAL ? SEQUENTIAL_PIECE_BYTES : MAX_PIECE_BYTES;
+    const maxBytes = Math.max(MIN_PIECE_BYTES, Math.min(usualBytes, Math.ceil(MAX_REACHED_BYTES / large)));
     const firstBytes = this.isFirst && step === 0 ? FIRST_PIECE_BYTES : maxBytes;
     const added: { readonly piece: Piece; readonly share: number }[] = [];
     for (const { start, end, bytes } of joinSmallRanges(ranges, maxBytes, this.file?.tailOffset ?? 0)) {

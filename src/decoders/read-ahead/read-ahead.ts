@@ -10,19 +10,17 @@
 import { combineSignals } from "../../core/activity";
 import { usesShortcuts } from "../../core/shortcuts";
 import type { ByteSource, RemoteFile } from "../table";
-import { FilePlan, MAX_PIECE_BYTES, type Piece } from "./file-plan";
+import { FilePlan, MAX_PIECE_BYTES, type Piece, SEQUENTIAL } from "./file-plan";
 import type { Step, Steps } from "./steps";
 
 /** The most bytes that are requested or waiting before the reader reaches them. They last 13 s at 20 Mbit/s. */
 const MAX_AHEAD_BYTES = 32 * 1024 * 1024;
 const MAX_REQUESTS = 8;
 /** No further request starts while this much is under way, since each one takes a share of the link from a click. */
-const MAX_REQUESTED_BYTES = 4 * MAX_PIECE_BYTES;
+const MAX_REQUESTED_BYTES = 5 * MAX_PIECE_BYTES;
 /** The most files whose metadata is read at the same time. */
 const MAX_EXTENDING_PLANS = 4;
 const SEQUENTIAL_STEP_BYTES = 16 * MAX_PIECE_BYTES;
-/** The key of a plan that reads all of a file. */
-export const SEQUENTIAL = "";
 
 const bySignal = new WeakMap<AbortSignal, ReadAhead>();
 

@@ -87,7 +87,7 @@ describe("reading a distant table ahead", () => {
       const server = new DistantFiles(Object.fromEntries([1, 2, 3, 4].map((at) => [`${at}.${extension}`, content])));
       const { answer } = await countTable(await server.openTable());
       assert.deepEqual(answer, { count: 4 * lines.length, sum: 4 * sumBelow(lines.length) });
-      assert.ok(server.peak.requests >= 4 && server.peak.files >= 2, JSON.stringify(server.peak));
+      assert.ok(server.peak.requests >= 3 && server.peak.files >= 2, JSON.stringify(server.peak));
       assert.ok(server.bytes <= 4 * (content.length + MB), `${server.bytes} of ${4 * content.length}`);
     });
 

@@ -1,6 +1,7 @@
 import type { ScanRequest } from "../../column-scan";
 import { TABLE_FORMATS } from "../../file-kind";
-import { findReadAhead, listSequentialSteps, type ReadAhead, SEQUENTIAL } from "../../read-ahead/read-ahead";
+import { SEQUENTIAL } from "../../read-ahead/file-plan";
+import { findReadAhead, listSequentialSteps, type ReadAhead } from "../../read-ahead/read-ahead";
 import { identifyScan } from "../../read-ahead/scan-ranges";
 import type { ByteSource, Table } from "../../table";
 import type { Part, Parts, PartTest } from "../parts";
