@@ -173,16 +173,18 @@ export class LagMonitor extends Monitor<LagSnapshot> {
     this.memory ??= this.recall(tracker);
     const memory = await this.memory;
     await fill();
+    const samplingJobs = this.source.sampleJobs?.(signal);
     const [[listed, failures, keepsPast], queries] = await Promise.all([
       this.source.run(signal, (source, inner) =>
         Promise.all([source.sample(request, inner), source.readFailures?.(inner), source.readPast !== undefined]),
       ),
       this.source.queries?.sample(signal),
+      // Streams and job queues each need a scan, which mostly waits for a distant server. A failure is reported below.
+      samplingJobs?.catch(() => {}),
     ]);
     const taken = addQueries(listed, queries);
     let sample = failures ? addFailures(taken, failures) : taken;
-    const jobs = await this.source
-      .sampleJobs?.(signal)
+    const jobs = await samplingJobs
       ?.then((taken) => this.inspectJobs(tracker, taken, signal))
       .catch((error: unknown) => ({ queues: [], missing: [toMissing(text("The job queues"), error, signal)] }));
     if (jobs) sample = { ...sample, groups: [...sample.groups, ...jobs.queues.map(toJobRow)] };

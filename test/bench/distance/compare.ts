@@ -52,9 +52,16 @@ export async function compare(link: Link, { connection, prepare, ours, peer }: W
 }
 
 /** Plans and applies an edit as the editor does, with a copy for Undo if it has one. */
-export async function applyEdit(observer: Observer, id: string, at: Address, answers: Answers = {}): Promise<void> {
+export async function applyEdit(
+  observer: Observer,
+  id: string,
+  selected: Address | readonly Address[],
+  answers: Answers = {},
+): Promise<void> {
+  const targets = [selected].flat();
+  const at = targets[0] as Address;
   const undos = new Undos(observer);
-  const plan = await planEdit(observer, at, NEVER, (source) => source.plan(id, [at], answers, NEVER));
+  const plan = await planEdit(observer, at, NEVER, (source) => source.plan(id, targets, answers, NEVER));
   const { failed } = await undos.apply(at, plan).finally(() => undos.close());
   if (failed[0]) throw failed[0];
 }

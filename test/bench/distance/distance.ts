@@ -12,6 +12,8 @@ import { measureIdleSidebar } from "./idle-sidebar";
 import { setUpKafka } from "./kafka";
 import { compareEngines, QUESTIONS, setUpLargeTable } from "./large-table";
 import { setUpRedis } from "./redis";
+import { setUpClusterDeletion } from "./redis-cluster";
+import { setUpQueues } from "./redis-queues";
 import { compareWithPySpark, setUpSpark } from "./spark";
 
 export async function run(options: BenchOptions): Promise<object> {
@@ -31,6 +33,8 @@ export async function run(options: BenchOptions): Promise<object> {
       produce: async () => compare(link, (await kafka()).produce),
       locks: async () => compare(link, (await redis()).locks),
       delete: async () => compare(link, (await redis()).deletion),
+      queues: async () => compare(link, await setUpQueues(stage)),
+      clusterDelete: async () => compare(link, await setUpClusterDeletion(stage)),
       files: async () => compare(link, (await hdfs()).files),
       cities: async () => compareEngines(link, await table(), QUESTIONS.cities),
       customer: async () => compareEngines(link, await table(), QUESTIONS.customer),

@@ -173,6 +173,21 @@ describe("a job queue", () => {
     assert.deepEqual([groups.length, complete, missing, unchecked.length], [1, true, [], 1]);
   });
 
+  it("is read while the groups are, so that their scans overlap", async () => {
+    const { source, clock } = build(() => [group([partition([1, 1])])]);
+    const events: string[] = [];
+    const monitor = new LagMonitor({
+      run: (signal, call) => call(source, signal).finally(() => events.push("groups read")),
+      sampleJobs: () => {
+        events.push("jobs requested");
+        return Promise.reject(DOWN);
+      },
+      clock,
+    });
+    await monitor.once(new AbortController().signal);
+    assert.deepEqual(events.slice(0, 2), ["jobs requested", "groups read"]);
+  });
+
   it("lists each job once, in pages within the limit, whatever the pages of its source", async () => {
     const sizes = fc.array(fc.nat(9), { minLength: 1, maxLength: 70, size: "max" });
     const property = fc.asyncProperty(sizes, fc.integer({ min: 1, max: 400 }), async (pages, limit) => {

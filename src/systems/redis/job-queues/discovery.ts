@@ -89,9 +89,12 @@ export class QueueDiscovery {
 
   /** Continues the scan, and returns what it has not covered. */
   async step(signal: AbortSignal): Promise<readonly Text[]> {
-    const gaps = await this.rounds.step(signal);
     // The round goes on to the same keys, and reports what cannot be read.
-    if (this.rounds.isScanning && !this.likely.hasFinished) await this.likely.step(signal);
+    const stepLikely = () => this.rounds.isScanning && !this.likely.hasFinished && this.likely.step(signal);
+    // Both scans mostly wait for a distant server. But only the first step shows whether the second scan is needed.
+    const beside = stepLikely();
+    const [gaps] = await Promise.all([this.rounds.step(signal), beside]);
+    if (!beside) await stepLikely();
     return gaps;
   }
 
