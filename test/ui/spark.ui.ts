@@ -69,6 +69,7 @@ describe("a large table behind a slow link", () => {
     await workbench.picture("spark-running");
     await note("Computed by Spark").waitFor();
     await showsCells("899998", "Lyon", "998.50", "899999");
+    assert.match(await frame().locator(".data-row").first().textContent(), /^–/);
     await frame().locator(".data-row .data-cell").first().dblclick();
     await frame().getByText('"998.50"').waitFor();
     await assertAccessible(frame());

@@ -247,7 +247,7 @@ export function Grid({ model, state, frame, onMove }: GridProps) {
                     data-row={row}
                     data-column={active.column}
                   >
-                    {search?.isNarrowed ? "–" : (model.indexAt(row) ?? -1) + 1}
+                    {search?.isNarrowed || search?.spark ? "–" : (model.indexAt(row) ?? -1) + 1}
                   </th>
                   {drawn.map(({ column, index }) => (
                     <td
