@@ -1,5 +1,5 @@
-// Generates `contributes` and `activationEvents` of package.json, and the texts of fields in package.nls, from the systems
-// and features. `npm run manifest` writes; a test checks that nothing is left to write.
+// Generates `contributes` and `activationEvents` of package.json, the texts of fields in package.nls, and tables of the
+// manual from the systems and features. `npm run manifest` writes; a test checks that nothing is left to write.
 
 import "../src/core/built-ins";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -18,7 +18,6 @@ import { OWN_LANGUAGES, SAVE_SETTINGS } from "../src/vscode/documents/save-setti
 import { PROFILE_YELLOW } from "../src/vscode/theme-color";
 import { TRANSFERS } from "../src/vscode/transfer/transfer-rows";
 import { withAliases } from "./manifest/aliases";
-import { withAllowed } from "./manifest/allowed-table";
 import { withButtonCommands } from "./manifest/buttons";
 import { configuration, fieldWords, profileWords, ruleWords } from "./manifest/configuration";
 import {
@@ -50,6 +49,7 @@ import { IN_TREE, rowActionItems } from "./manifest/rows";
 import { SCHEMA_CATEGORY, SCHEMA_COMMANDS, SCHEMA_FILE_ITEMS, SCHEMA_PALETTE_ITEMS } from "./manifest/schemas";
 import { submenus, withSubmenus } from "./manifest/submenus";
 import { views, walkthrough } from "./manifest/views";
+import { GENERATED_PARTS, withGeneratedPart } from "./manual/generated-pages";
 
 /** Commands of the palette: id → icon. Their titles are `command.<id>` of package.nls.json. */
 const COMMANDS: Readonly<Record<string, string | undefined>> = {
@@ -580,5 +580,5 @@ if (require.main === module) {
   writeFileSync(path("package.nls.json"), words(read("package.nls.json")));
   writeFileSync(path("package.nls.zh-cn.json"), words(read("package.nls.zh-cn.json"), chinese));
   writeFileSync(path(BASELINE_SCHEMA), baselineSchema());
-  writeFileSync(path("docs/reference/safety.md"), withAllowed(read("docs/reference/safety.md")));
+  for (const part of GENERATED_PARTS) writeFileSync(path(part.page), withGeneratedPart(read(part.page), part));
 }

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, relative, sep } from "node:path";
+import { GENERATED_PARTS, withGeneratedPart } from "../scripts/manual/generated-pages";
 import { filesEnding } from "./support/files";
 
 const top = join(__dirname, "..");
@@ -46,6 +47,13 @@ describe("the manual", () => {
       [],
     );
   });
+
+  for (const part of GENERATED_PARTS) {
+    it(`says in ${part.page} what the code declares (npm run manifest writes it)`, () => {
+      const content = read(join(top, part.page));
+      assert.equal(content, withGeneratedPart(content, part));
+    });
+  }
 
   it("has every setting, with its default, in the table of settings", () => {
     const { contributes } = JSON.parse(read(join(top, "package.json")));

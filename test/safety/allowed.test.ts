@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join, sep } from "node:path";
 import fc from "fast-check";
-import { withAllowed } from "../../scripts/manifest/allowed-table";
+import { formatAllowedRequests } from "../../scripts/manual/allowed-table";
 import { verbatim } from "../../src/core/text";
 import { systems } from "../../src/systems/index";
 import { ALLOWED as KAFKA, LOGIN } from "../../src/systems/kafka/allowed";
@@ -24,8 +24,8 @@ const source = join(top, "src");
 
 describe("the list in the manual", () => {
   it("is what the clients enforce (npm run manifest writes it)", () => {
-    const readme = readFileSync(join(top, "docs/reference/safety.md"), "utf8");
-    assert.equal(readme, withAllowed(readme));
+    const readme = readFileSync(join(top, "docs/reference/allowed-requests.md"), "utf8");
+    assert.ok(readme.includes(formatAllowedRequests()));
     for (const name of ["GET LISTSTATUS", "SCAN", "Fetch", "AUTH"]) assert.ok(readme.includes(`, ${name},`), name);
     for (const { title, allowed } of systems) assert.ok([...(allowed[0]?.names ?? [])].length > 0, title);
   });

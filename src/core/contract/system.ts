@@ -57,7 +57,7 @@ export interface System {
    * system's client is loaded, and a stored secret is bound to them.
    */
   servers?(values: Values): readonly Server[];
-  /** The requests that the client may send. It refuses all others, and docs/reference/safety.md lists these. */
+  /** The requests that the client may send. It refuses all others. docs/reference/allowed-requests.md lists them. */
   readonly allowed: readonly AllowedRequests[];
   /** The features that the system offers besides the tree, and the rows that offer them. */
   readonly offers?: Offers;

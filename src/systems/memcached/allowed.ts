@@ -56,7 +56,7 @@ export const allowed: readonly AllowedRequests[] = [
 ];
 
 /**
- * Returns the name of a request, as in docs/reference/safety.md. Throws a "forbidden" failure if it is not allowed.
+ * Returns the name of a request, as in docs/reference/allowed-requests.md. Throws a "forbidden" failure if it is not allowed.
  */
 export type Permit = (request: Request) => string;
 
