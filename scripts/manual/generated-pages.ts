@@ -1,5 +1,6 @@
 // The parts of the manual that `npm run manifest` writes from the code. test/docs.test.ts checks that they are current.
 import { formatAllowedRequests } from "./allowed-table";
+import { formatSettings } from "./settings-table";
 
 interface GeneratedPart {
   /** The path from the root of the repository. */
@@ -9,6 +10,7 @@ interface GeneratedPart {
 
 export const GENERATED_PARTS: readonly GeneratedPart[] = [
   { page: "docs/reference/allowed-requests.md", format: formatAllowedRequests },
+  { page: "docs/reference/settings.md", format: formatSettings },
 ];
 
 const BEGIN = "<!-- written by npm run manifest -->";
