@@ -1,5 +1,7 @@
 // The parts of the manual that `npm run manifest` writes from the code. test/docs.test.ts checks that they are current.
+import { HEALTH_PAGES } from "../../src/features/rules/manual-section";
 import { formatAllowedRequests } from "./allowed-table";
+import { formatHealthRules } from "./health-rules";
 import { formatSettings } from "./settings-table";
 
 interface GeneratedPart {
@@ -11,6 +13,7 @@ interface GeneratedPart {
 export const GENERATED_PARTS: readonly GeneratedPart[] = [
   { page: "docs/reference/allowed-requests.md", format: formatAllowedRequests },
   { page: "docs/reference/settings.md", format: formatSettings },
+  ...HEALTH_PAGES.map(([name, rules]) => ({ page: `docs/rules/${name}.md`, format: () => formatHealthRules(rules) })),
 ];
 
 const BEGIN = "<!-- written by npm run manifest -->";

@@ -7,13 +7,19 @@ export interface ManualSection {
   readonly anchor: string;
 }
 
-const PAGES: readonly (readonly [name: string, rules: readonly string[]])[] = [
+type Page = readonly [name: string, rules: readonly string[]];
+
+export const HEALTH_PAGES: readonly Page[] = [
+  ["health", [...Object.keys(SHARED_HEALTH_RULES), ...UNREAD_HEALTH_RULES]],
+  ...Object.entries(SYSTEM_HEALTH_RULES).map(([system, rules]) => [`health-${system}`, Object.keys(rules)] as const),
+];
+
+const PAGES: readonly Page[] = [
   ["changes", Object.keys(CHANGE_RULES)],
   ["lag", LAG_RULE_IDS],
   ["locks", LOCK_RULE_IDS],
   ["lock-recording", HOLD_RULE_IDS],
-  ["health", [...Object.keys(SHARED_HEALTH_RULES), ...UNREAD_HEALTH_RULES]],
-  ...Object.entries(SYSTEM_HEALTH_RULES).map(([system, rules]) => [`health-${system}`, Object.keys(rules)] as const),
+  ...HEALTH_PAGES,
 ];
 
 /** The section of the manual that explains a rule; undefined for an unknown ID. */

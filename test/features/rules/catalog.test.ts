@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { REPOSITORY } from "../../../dev/servers/folders";
+import { readHealthRule } from "../../../scripts/manual/health-rules";
 import { inEnglish } from "../../../src/core/text";
 import { RULE_IDS, RULE_SUMMARIES } from "../../../src/features/rules/catalog";
 import { HEALTH_RULES } from "../../../src/features/rules/health-rules";
@@ -21,6 +22,15 @@ describe("the catalog of rules", () => {
       [...named, ...CONDITIONS].filter((rule) => !(rule in HEALTH_RULES)),
       [],
     );
+  });
+
+  it("documents the severity that a health source states beside a rule", () => {
+    const stated = [...readAll("src", /health.*\.ts$/).matchAll(/\brule: "([a-z-]+)",\s+severity: ([^\n,]+)/g)];
+    assert.ok(stated.length > 50);
+    for (const [, rule = "", expression = ""] of stated) {
+      for (const severity of expression.match(/(?<=")(error|warning|info)(?=")/g) ?? [])
+        assert.ok(readHealthRule(rule).severity.includes(`\`${severity}\``), `${rule} can be ${severity}`);
+    }
   });
 
   it("gives each rule an ID and a summary of its own", () => {

@@ -27,8 +27,9 @@ describe("the rules in the manual", () => {
     assert.deepEqual(targets.map(({ link }) => link).sort(), links.sort());
   });
 
-  it("have a meaning, an example and a fix", () => {
-    const incomplete = ruleSections.filter(({ body }) => !/\n.*\w.*\bExample:\s+\S.*\bFix:\s+\S/s.test(body));
+  it("have a meaning, an example and a fix, apart from the generated health rules", () => {
+    const written = ruleSections.filter(({ link }) => !link.startsWith("docs/rules/health"));
+    const incomplete = written.filter(({ body }) => !/\n.*\w.*\bExample:\s+\S.*\bFix:\s+\S/s.test(body));
     assert.deepEqual(
       incomplete.map(({ link }) => link),
       [],
