@@ -2,6 +2,7 @@
 import { HEALTH_PAGES } from "../../src/features/rules/manual-section";
 import { formatAllowedRequests } from "./allowed-table";
 import { formatHealthRules } from "./health-rules";
+import { formatLimits } from "./limits-tables";
 import { formatSettings } from "./settings-table";
 
 interface GeneratedPart {
@@ -13,6 +14,7 @@ interface GeneratedPart {
 export const GENERATED_PARTS: readonly GeneratedPart[] = [
   { page: "docs/reference/allowed-requests.md", format: formatAllowedRequests },
   { page: "docs/reference/settings.md", format: formatSettings },
+  { page: "docs/reference/limits.md", format: formatLimits },
   ...HEALTH_PAGES.map(([name, rules]) => ({ page: `docs/rules/${name}.md`, format: () => formatHealthRules(rules) })),
 ];
 

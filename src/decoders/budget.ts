@@ -77,6 +77,7 @@ export interface Limits {
   readonly memory?: Uint8Array;
 }
 
+/** @limit Decoded values | Nesting in a value | {count} levels */
 const MAX_DEPTH = 200;
 
 /**

@@ -28,7 +28,10 @@ const LOAD: Readonly<Record<TableFormatId, () => Promise<Open>>> = {
   csv: async () => (await import("./tables/csv")).openCsv,
 };
 
-/** The largest content of a file that is decompressed as a whole. */
+/**
+ * The largest content of a file that is decompressed as a whole.
+ * @limit Data files | Parquet or ORC inside a compressed file | {size}
+ */
 const MAX_WHOLE_BYTES = 256 * 1024 * 1024;
 
 /**

@@ -104,7 +104,10 @@ export function decimalDigits(unscaled: number | bigint, scale: number): string 
   return `${sign}${digits.slice(0, -scale)}.${digits.slice(-scale)}`;
 }
 
-/** The largest number that is converted to decimal digits. A larger one can take seconds. */
+/**
+ * The largest number that is converted to decimal digits. A larger one can take seconds.
+ * @limit Decoded values | A binary decimal | {count} bytes
+ */
 const MAX_NUMBER_BYTES = 4096;
 
 /** Reads a decimal from its unscaled number in two's complement. Returns the bytes themselves if they are too many. */

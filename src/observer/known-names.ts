@@ -7,8 +7,12 @@ import type { Connection, Node, Page, PageRequest } from "../core/contract/syste
 import { type Text, verbatim } from "../core/text";
 import type { Change, MarkedItem } from "../features/changes/change";
 
-/** The most names that are kept for each connection. Those that were seen longest ago are dropped first. */
+/**
+ * The most names that are kept for each connection. Those that were seen longest ago are dropped first.
+ * @limit Views | Names that the hover knows | {count} for each connection
+ */
 export const MAX_KNOWN_NAMES = 10_000;
+/** @limit Views | A name that the hover knows | {count} characters */
 export const MAX_NAME_LENGTH = 300;
 /** The number of items that are taken from one mark or comparison of a place, which may have millions. */
 const MAX_BATCH = 4_000;

@@ -28,7 +28,10 @@ const SYNTAXES = [
   zookeeperSyntax,
 ];
 
-/** Max length of the input. The wizard parses at each keystroke, so the work must be bounded. */
+/**
+ * Max length of the input. The wizard parses at each keystroke, so the work must be bounded.
+ * @limit Views | A connection string | {count} characters
+ */
 const MAX_LENGTH = 16_384;
 
 /**

@@ -62,7 +62,10 @@ export interface RowsStep<Cell> {
  */
 export type RowSteps<Cell> = AsyncGenerator<RowsStep<Cell>, void, number | undefined>;
 
-/** The most characters of the cells and keys of a sorted result. */
+/**
+ * The most characters of the cells and keys of a sorted result.
+ * @limit Data files | Sorted rows that are loaded at once, together | {count} characters
+ */
 const MAX_CHARACTERS = 16_000_000;
 
 /** Finds the rows that match a filter, in the order of the table or sorted. It reads other columns only for the result. */

@@ -1,6 +1,7 @@
 // The grammar of conditions. It has no messages and compares no values, so that it is small enough for a webview.
 import type { Lexeme } from "./lexemes";
 
+/** @limit Views | A search expression | {count} characters */
 export const MAX_EXPRESSION_LENGTH = 10_000;
 const MAX_DEPTH = 50;
 

@@ -2,6 +2,7 @@ import { isRecord } from "../../core/collections/is-record";
 
 export type AvroDefinition = Readonly<Record<string, unknown>>;
 
+/** @limit Schemas | Nesting in an Avro schema | {count} levels */
 export const MAX_SCHEMA_DEPTH = 100;
 
 const PRIMITIVE = /^(null|boolean|int|long|float|double|bytes|string)$/;

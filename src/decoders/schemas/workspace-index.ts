@@ -13,6 +13,7 @@ import { parseSchemaJson } from "./schema-json";
 /** The content of schema files by their paths. */
 export type SchemaSources = ReadonlyMap<string, string>;
 
+/** @limit Schemas | Imports of a schema file | {count} */
 export const MAX_IMPORTS = 200;
 
 const indexes = new WeakMap<SchemaSources, WorkspaceIndex>();

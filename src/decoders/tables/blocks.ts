@@ -7,7 +7,10 @@ import { RowBudget } from "./row-budget";
 /** bytes that are asked for at a time, so that many small blocks do not become many small requests */
 const AHEAD = 256 * 1024;
 
-/** of a block or record of Avro and SequenceFile, stored or decompressed */
+/**
+ * of a block or record of Avro and SequenceFile, stored or decompressed
+ * @limit Data files | An Avro or SequenceFile block | {size}
+ */
 export const MAX_BLOCK_BYTES = 128 * 1024 * 1024;
 
 /** A source as a file of blocks sees it: what was read last is at hand. */

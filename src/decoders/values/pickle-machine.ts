@@ -57,7 +57,10 @@ export function runPickle(bytes: Uint8Array, budget: Budget): Pickled {
   return machine.run();
 }
 
-/** digits of a number that is worth a bigint */
+/**
+ * digits of a number that is worth a bigint
+ * @limit Decoded values | A number in a text pickle | {count} digits
+ */
 const MAX_DIGITS = 4_000;
 const MAX_BYTES = 2_000;
 

@@ -4,7 +4,10 @@ import { type Decoded, Tagged } from "../../core/values/decoded";
 import { openTable } from "../open-table";
 import { bytesSource, type TextOptions } from "../table";
 
-/** rows of a value that are shown: larger tables are files, which have a view of their own */
+/**
+ * rows of a value that are shown: larger tables are files, which have a view of their own
+ * @limit Decoded values | Rows of a table inside a value | {count}
+ */
 const MAX_ROWS = 1_000;
 
 /** A table that is a value: a record for each row. @param format `csv`, or any other that `openTable` knows */

@@ -15,8 +15,12 @@ import { KeptValues } from "./kept-values";
 import { MEASURE_BYTES, type Measure, Measures } from "./measures";
 import { parseInstant, TimeRanges } from "./time-ranges";
 
+/** @limit Views | Groups of a count | {count}. A count of a table stops there, with a partial result. */
 export const MAX_GROUPS = 5_000_000;
-/** Memory for all groups. `MAX_GROUPS` need about half of it, unless most of them have several measured numbers. */
+/**
+ * Memory for all groups. `MAX_GROUPS` need about half of it, unless most of them have several measured numbers.
+ * @limit Views | Groups of a count, together | {size}. A count of a table stops there, with a partial result.
+ */
 const MAX_BYTES = 320 * 1024 * 1024;
 /** Max bytes of a key that is stored as it is. It holds a UUID as text. */
 const MAX_KEY_BYTES = 40;

@@ -18,6 +18,10 @@ import { INCREASE_TIMEOUT } from "../../core/wording/advice";
 export const MAX_REQUESTS = 4;
 /** Up to this number of entries, files are measured too: a listing does not show the space of an unfinished block. */
 export const MAX_MEASURED_FILES = 100;
+/**
+ * @limit Views | HDFS directory: entries that are sorted, filtered and exported | {count}. Beyond that, the smallest
+ * are left out with a warning, and only the totals include them.
+ */
 const MAX_ROWS = 200_000;
 /** failures that concern one path; any other ends the run */
 const PATH_FAILURES: ReadonlySet<FailureCode> = new Set(["denied", "invalid", "unsupported", "unknown"]);

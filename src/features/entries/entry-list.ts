@@ -41,7 +41,9 @@ export interface EntriesSnapshot
 }
 
 export const PAGE_ROWS = 200;
+/** @limit Views | Redis collection: rows that its table holds and exports | {count} */
 export const MAX_ROWS = 10_000;
+/** @limit Views | Redis collection: characters that its table holds and exports | {count} */
 const MAX_CHARACTERS = 32 * 1024 * 1024;
 
 const DELETED = { entries: [], total: 0, memory: 0, edits: {}, warning: undefined, dropped: 0, rest: "end" } as const;

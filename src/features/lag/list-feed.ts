@@ -10,10 +10,14 @@ import type { GroupLag, LagSnapshot } from "./snapshot";
 const FIRST_ROWS = 100;
 /** “Load More” multiplies the number of rows by this. */
 const GROWTH = 10;
+/** @limit Views | Rows of Jobs and Pending Entries | {count} */
 export const MAX_ROWS = 10_000;
 /** A longer or larger list is read only on request, to spare the server. */
 const [MAX_FOLLOWED_ROWS, MAX_FOLLOWED_BYTES] = [1_000, 4 * 1024 * 1024];
-/** A reader adds nothing more to a list of this size. */
+/**
+ * A reader adds nothing more to a list of this size.
+ * @limit Views | Rows of Jobs and Pending Entries, together | about {size}
+ */
 export const MAX_LIST_BYTES = 16 * 1024 * 1024;
 
 export interface RowList<T> {

@@ -6,6 +6,7 @@ import { lineWithoutPairNames } from "../../core/values/decoded-json";
 import type { TextForms } from "./forms/text-forms";
 import { type FindWords, looseText, writtenValue } from "./words";
 
+/** @limit Views | A decoded value that is searched | {count} characters */
 const MAX_LENGTH = 8_000_000;
 const OMITTED: Undecided = {
   why: text("A decoded value is incomplete, nested too deeply, or longer than {0} characters.", count(MAX_LENGTH)),

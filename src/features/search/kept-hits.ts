@@ -1,8 +1,12 @@
 import { type Address, formatAddress } from "../../core/address";
 import type { SearchHit, SearchRequest } from "../../core/contract/search";
 
-/** The most hits that are kept, and the most bytes of their records. */
+/**
+ * The most hits that are kept, and the most bytes of their records.
+ * @limit Views | Hits that a search keeps | {count}
+ */
 export const MAX_HITS = 10_000;
+/** @limit Views | Hits that a search keeps, together | {size} */
 export const MAX_BYTES = 64 * 1024 * 1024;
 
 type Timed = Pick<SearchHit, "time" | "sequence">;

@@ -2,7 +2,10 @@ import { getOrCreate } from "../../core/collections/group-by";
 import { toWildcard } from "../../core/names/name-patterns";
 import { addSum, emptySum, type UsageSum } from "./usage-sum";
 
-/** Max patterns that are counted separately, and max levels in all of them, which bounds the memory. */
+/**
+ * Max patterns that are counted separately, and max levels in all of them, which bounds the memory.
+ * @limit Views | Key analysis: patterns | {count}
+ */
 const MAX_PATTERNS = 20_000;
 const MAX_NODES = 60_000;
 /** What follows this many levels or bytes of a name is one `*`. */

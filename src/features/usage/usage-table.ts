@@ -3,7 +3,10 @@ import type { UsageEntry } from "../../core/contract/usage";
 import { PatternTree } from "./pattern-tree";
 import { addSum, emptySum, toSum, type UsageSum } from "./usage-sum";
 
-/** Max entries that are kept. The sums include all entries. */
+/**
+ * Max entries that are kept. The sums include all entries.
+ * @limit Views | Key analysis: keys kept | {count}. The totals include all keys.
+ */
 export const MAX_ENTRIES = 5_000_000;
 const BLOCK = 1024 * 1024;
 

@@ -11,7 +11,10 @@ import { partOfBytes } from "../../systems/kit/document-part";
 import type { Sessions } from "../sessions";
 import { type DecodedText, decodedText } from "./decoded-text";
 
-/** The largest value that is decoded as a whole, in bytes. */
+/**
+ * The largest value that is decoded as a whole, in bytes.
+ * @limit Decoded values | A stored value that is decoded | {size}
+ */
 export const MAX_VALUE_BYTES = 16 * 1024 * 1024;
 
 /** Stands for a hex dump in place of a format, for values that have no address of their own. */

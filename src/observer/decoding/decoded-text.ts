@@ -11,7 +11,10 @@ export interface DecodedText {
   readonly language?: "json" | "plaintext";
 }
 
-/** The most bytes that a hex dump shows, sixteen in each line. */
+/**
+ * The most bytes that a hex dump shows, sixteen in each line.
+ * @limit Decoded values | A hex dump | {size}
+ */
 const MAX_HEX_BYTES = 256 * 1024;
 
 /**

@@ -5,9 +5,14 @@ import { sep } from "node:path";
 import { Failure } from "../../core/failure";
 import { size, text } from "../../core/text";
 
+/** @limit Schemas | A schema file | {size} */
 const MAX_FILE_BYTES = 4 * 1024 * 1024;
-/** The limits of the search for schemas that no rule names. */
+/**
+ * The limits of the search for schemas that no rule names.
+ * @limit Schemas | Workspace files that are searched for a schema | {count}, outside `node_modules`
+ */
 export const MAX_SCHEMA_FILES = 2_000;
+/** @limit Schemas | Workspace files that are searched for a schema, together | {size} */
 const MAX_TOTAL_LENGTH = 16 * 1024 * 1024;
 
 /** Whether a path is relative and has no `..`. */

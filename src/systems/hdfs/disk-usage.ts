@@ -21,7 +21,10 @@ import {
 } from "./client/path";
 import { requireTarget } from "./tree/target";
 
-/** Each open file takes a request for its owner and time. */
+/**
+ * Each open file takes a request for its owner and time.
+ * @limit Views | HDFS directory: open files that are listed | {count}
+ */
 const MAX_OPEN_FILES = 200;
 const MAX_STATUS_REQUESTS = 8;
 

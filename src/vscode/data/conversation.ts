@@ -89,7 +89,10 @@ export interface DataHost {
   report(error: unknown): void;
 }
 
-/** characters of a row that are shown, since a value may have many megabytes */
+/**
+ * characters of a row that are shown, since a value may have many megabytes
+ * @limit Data files | A row in the detail pane | {count} characters. **Copy Row as JSON** gives the whole row.
+ */
 const MAX_ROW_LENGTH = 500_000;
 
 /** The extension's side of one table editor: reads rows when the webview asks for them. */

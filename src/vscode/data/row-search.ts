@@ -18,6 +18,7 @@ export type SearchProgress = Pick<
 
 /** Rows after which a search pauses until the user continues it. */
 const MAX_FOUND_ROWS = 200;
+/** @limit Data files | Sorted rows that are loaded at once | {count}. The sort still covers all rows. */
 const MAX_SORTED_ROWS = 10_000;
 /** Max rows of one report. VS Code serializes a message at once, in the thread that all extensions share. */
 export const MAX_REPORTED_ROWS = 1_000;

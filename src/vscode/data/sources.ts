@@ -11,7 +11,10 @@ import { tableFormats, textRuleAt } from "../../observer/tables/table-rule";
 import { formatFile } from "../file-locations";
 import { addressOfUri } from "../uris";
 
-/** largest file that is read through another extension's file system, which can only read whole files */
+/**
+ * largest file that is read through another extension's file system, which can only read whole files
+ * @limit Data files | A file on another extension's file system | {size}
+ */
 const MAX_WHOLE_FILE_BYTES = 256 * 1024 * 1024;
 
 /**

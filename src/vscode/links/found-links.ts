@@ -1,7 +1,10 @@
 import { parseAddress, root } from "../../core/address";
 import type { System } from "../../core/contract/system";
 
-/** Maximum length of a line that is searched for links, since a pattern from the settings may be slow. */
+/**
+ * Maximum length of a line that is searched for links, since a pattern from the settings may be slow.
+ * @limit Views | A line of a log that gets links | {count} characters
+ */
 const MAX_LINE_LENGTH = 2_000;
 /** maximum number of links in one line */
 const MAX_LINKS = 50;

@@ -22,7 +22,10 @@ import { type FoundLink, type LinkRule, type LinkTarget, linksIn } from "./found
 export type Show = (address: Address) => Promise<void>;
 
 const OPEN_LINK = "openLink";
-/** lines of an opened log that are searched for links */
+/**
+ * lines of an opened log that are searched for links
+ * @limit Views | Lines of a log that get links | {count}
+ */
 const MAX_LINES = 20_000;
 
 export const linkCommands = (services: Services, show: Show): Record<string, Command> => ({

@@ -33,8 +33,12 @@ export const parseVectorDescriptor = (vector: unknown): VectorDescriptor => ({
 });
 
 const PORTABLE_MAGIC = 1681511377;
+/** @limit Data files | A deletion vector of Delta Lake | {size} */
 const MAX_VECTOR_BYTES = 32 * 1024 * 1024;
-/** Max rows of a file with a vector. Each takes one bit of memory. */
+/**
+ * Max rows of a file with a vector. Each takes one bit of memory.
+ * @limit Data files | Rows of a file with a deletion vector | {count}
+ */
 const MAX_ROWS = 250_000_000;
 /** Vector files that are kept open, since a commit writes the vectors of many data files into one. */
 const MAX_OPEN_FILES = 8;

@@ -31,6 +31,10 @@ export const isRequested = ({ root, folder }: SnapshotRequest, path: string | un
 
 export const OUTSIDE = text("It is outside the table's directory, so it is not read.");
 
+/**
+ * @limit Data files | Files of a Delta Lake or Iceberg snapshot, or of a streaming sink, in the opened folder |
+ * {count}
+ */
 const MAX_FILES = 100_000;
 
 export function checkFileCount(files: number): void {

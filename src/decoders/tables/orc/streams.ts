@@ -2,7 +2,10 @@ import { text } from "../../../core/text";
 import { DecodeError, endsEarly, metadataTooLarge, TruncatedError } from "../../budget";
 import { Reader } from "../../reader";
 
-/** of the footer of a file or stripe, stored or decompressed */
+/**
+ * of the footer of a file or stripe, stored or decompressed
+ * @limit Data files | An ORC footer | {size}
+ */
 export const MAX_FOOTER_BYTES = 64 * 1024 * 1024;
 /** Three bytes before each chunk say its length, and whether it is compressed at all. */
 const HEADER_BYTES = 3;

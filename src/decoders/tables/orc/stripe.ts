@@ -10,7 +10,10 @@ import type { OrcType } from "./types";
 /** The first request has at least so many bytes of each stream, and otherwise at most so many of all. */
 const [MIN_HEAD_BYTES, MAX_HEADS_BYTES] = [64 * 1024, 16 * 1024 * 1024];
 const MAX_PARALLEL_HEADS = 6;
-/** The dictionaries of a stripe stay in memory together. */
+/**
+ * The dictionaries of a stripe stay in memory together.
+ * @limit Data files | An ORC stripe's dictionaries | {size}
+ */
 const MAX_DICTIONARY_BYTES = 512 * 1024 * 1024;
 
 /** Later kinds of streams are indexes and filters. */

@@ -50,6 +50,7 @@ export function typeText(types: readonly OrcType[], id: number, depth = 0): stri
   return type.size.length ? `${type.kind}(${type.size.join(",")})` : type.kind;
 }
 
+/** @limit Schemas | Nesting in an ORC schema | {count} levels */
 export const MAX_DEPTH = 100;
 
 /** Columns with those inside them. */

@@ -22,6 +22,7 @@ export interface RecordSyntax {
 /** bytes that are looked through at a time: more and more where nobody stops to look */
 const FIRST = 64 * 1024;
 const MAX_READ_AHEAD_BYTES = 4 * 1024 * 1024;
+/** @limit Data files | A row of CSV or JSON | {size} */
 const MAX_RECORD_BYTES = 32 * 1024 * 1024;
 
 const TAB = 0x09;

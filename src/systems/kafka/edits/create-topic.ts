@@ -97,6 +97,7 @@ export const topicCreation: KafkaEditKind = {
 /**
  * The largest number that KRaft's controller accepts in one request. The controller of an older Kafka would accept any
  * number.
+ * @limit Edits | Partitions of a new topic | {count}
  */
 const MAX_PARTITIONS = 10_000;
 const MAX_REPLICAS = 2 ** 15 - 1;

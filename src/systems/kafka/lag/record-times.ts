@@ -19,7 +19,10 @@ const SIZES = [8 * 1024, 64 * 1024, 1_152 * 1024] as const;
 const RESPONSE_BYTES = 4 * 1024 * 1024;
 /** The most requests to one leader. Large batches, transaction markers and compacted ranges need several. */
 const MAX_ROUNDS = 6;
-/** largest batch in bytes after decompression */
+/**
+ * largest batch in bytes after decompression
+ * @limit Servers | A decompressed Kafka batch, when Consumer Lag reads a record's time | {size}
+ */
 const MAX_BATCH_BYTES = 16 * 1024 * 1024;
 
 /** Max positions in one call whose transactions are looked up, and how many at a time. Each takes requests of its own. */

@@ -15,7 +15,11 @@ export interface Meanings {
 
 export const AS_WRITTEN: Meanings = { headers: new Map() };
 
-/** number of headers that are decoded, since a crafted record has half a million */
+/**
+ * number of headers that are decoded, since a crafted record has half a million
+ * @limit Decoded values | Headers of a Kafka record | {count}. A search reports a record as skipped if it needs a
+ * later binary one.
+ */
 export const MAX_HEADERS = 1_000;
 
 const MAX_NUMBER_BYTES = 8;

@@ -24,7 +24,10 @@ const PROVISIONAL_TTL_MS = 10_000;
 const MAX_UNKNOWN_GUIDS = 20;
 /** by status, while the registry is rate-limiting or restarting */
 const MAX_RETRIES = { 408: 2, 429: 6, 502: 2, 503: 2, 504: 2 };
-/** largest answer in bytes */
+/**
+ * largest answer in bytes
+ * @limit Schemas | A response of a schema registry | {size}
+ */
 const MAX_RESPONSE_BYTES = 4 * 1024 * 1024;
 
 /** The schema registry of a connection; undefined if there is none. Nothing is sent until a schema is needed. */

@@ -46,7 +46,10 @@ export const canRead = (range: SearchRange): boolean => isWaiting(range) && rang
 /** The number of offsets that were searched. */
 export const countPassed = ({ start, end, low, high }: SearchRange): number => Number(end - high + low - start);
 
-/** With more partitions, the next records of all would not fit into memory. */
+/**
+ * With more partitions, the next records of all would not fit into memory.
+ * @limit Views | Partitions that are merged by time | {count}, while their next batches fit into memory
+ */
 export const MAX_MERGED_PARTITIONS = 1_000;
 
 /** Divides the ranges into those that are merged with each other. Finished ones keep their place, so all steps agree. */

@@ -13,7 +13,10 @@ import { type Content, type DecodedContent, textContent } from "./items";
 import { documentChunk, readText } from "./read-text";
 import { PART_BYTES, type Part, type Reading, type ReadPart } from "./reading";
 
-/** Largest value that is read as a whole, which decoding and conditions on fields need. */
+/**
+ * Largest value that is read as a whole, which decoding and conditions on fields need.
+ * @limit Decoded values | A stored value that is searched by field | {size}
+ */
 export const MAX_VALUE_BYTES = 16 * 1024 * 1024;
 
 const TOO_LARGE = text(

@@ -9,7 +9,10 @@ import { allowLooking } from "../allowed";
 
 /** milliseconds after which a dump is closed that nobody reads */
 const UNREAD = 3_000;
-/** largest size in bytes of what has arrived and was not read */
+/**
+ * largest size in bytes of what has arrived and was not read
+ * @limit Servers | The unread part of a Memcached key dump | {size}
+ */
 const MAX_UNREAD_BYTES = 128 * 1024 * 1024;
 /** milliseconds without an item after which the end is asked for */
 const SILENCE = 300;

@@ -3,7 +3,10 @@ import type { DumpedItem } from "./dumped-items";
 /** numbers of one item: the hash of its name in two parts, expiry, last use and memory */
 const WIDTH = 5;
 const FIRST = 1024;
-/** items that are kept; they take 20 to 60 bytes each */
+/**
+ * items that are kept; they take 20 to 60 bytes each
+ * @limit Servers | Memcached items whose metadata is kept | {count}
+ */
 const MAX_ITEMS = 4_000_000;
 const NEVER = 0xffff_ffff;
 const SECONDS = 1_000;

@@ -9,7 +9,10 @@ import { encodeDocument } from "../bson/write";
 import { codeName, dialledServer, type Target, toFailure, unprovenServer, wrongProtocol } from "./failures";
 import { ResponseCheck } from "./response-check";
 
-/** MongoDB's maxMessageSizeBytes */
+/**
+ * MongoDB's maxMessageSizeBytes
+ * @limit Servers | A response of MongoDB | {count} bytes
+ */
 const MAX_RESPONSE_BYTES = 48_000_000;
 /** Lower, because the driver turns these responses into objects. */
 const MAX_HANDSHAKE_BYTES = 1_000_000;

@@ -15,7 +15,10 @@ export const ADMIN = Buffer.from("admin");
 
 /** Part of a call's time that the server may work on it, so that its own answer arrives before the deadline. */
 const WORK = 0.8;
-/** entries of a list at most, in one answer: further ones would need a cursor */
+/**
+ * entries of a list at most, in one answer: further ones would need a cursor
+ * @limit Servers | Collections in a MongoDB database | {count}
+ */
 const MAX_LIST_ITEMS = 1_000_000;
 
 export interface Listed {

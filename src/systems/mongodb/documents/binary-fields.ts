@@ -3,7 +3,10 @@ import { type DocumentDecoder, decodedField } from "../../kit/decoded-value";
 import { isProgramsOwn } from "../bson/decoded";
 import { eachOffset, TYPE } from "../bson/elements";
 
-/** fields of one document that are decoded, and levels in which they are looked for */
+/**
+ * fields of one document that are decoded, and levels in which they are looked for
+ * @limit Decoded values | Binary fields of a MongoDB document | {count}
+ */
 const MAX_FIELDS = 1_000;
 const MAX_DEPTH = 100;
 

@@ -31,7 +31,10 @@ interface Written {
   readonly display?: Pick<DocumentPart, "facts" | "rereading">;
 }
 
-/** bytes of a text that can be saved: it is compared and sent as a whole */
+/**
+ * bytes of a text that can be saved: it is compared and sent as a whole
+ * @limit Edits | A MongoDB document saved from an editor | {size}
+ */
 const MAX_SAVED_BYTES = 4 * 1024 * 1024;
 
 /** Documents as Extended JSON. One that is read in several parts is asked for and written only once. */

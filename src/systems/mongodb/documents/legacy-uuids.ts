@@ -13,7 +13,10 @@ import {
 } from "../bson/uuids";
 import { findBinaries } from "./binary-fields";
 
-/** Max UUIDs of one document that get their text. */
+/**
+ * Max UUIDs of one document that get their text.
+ * @limit Decoded values | Legacy UUIDs of a MongoDB document | {count}
+ */
 const MAX_ANNOTATED = 10_000;
 
 /** Shows binary subtype 3 as UUIDs, in the byte order that the user has chosen. */

@@ -10,7 +10,10 @@ import { type DialledServer, explainFault, requestFailure, serverWords } from ".
 import { AMQP } from "../allowed";
 import { asString, FieldReader, findValue, long, short } from "./amqp-fields";
 
-/** largest frame in bytes that is accepted; RabbitMQ proposes 128 KB */
+/**
+ * largest frame in bytes that is accepted; RabbitMQ proposes 128 KB
+ * @limit Servers | An AMQP frame | {size}
+ */
 const MAX_FRAME_BYTES = 1024 * 1024;
 const FRAME_END = 0xce;
 const [METHOD, HEARTBEAT] = [1, 8];

@@ -8,7 +8,10 @@ import { amqpIn, amqpServer, management } from "../fields";
 import { Amqp } from "./amqp";
 import { Api, type Fields, numberIn, textIn } from "./api";
 
-/** Largest answer in bytes: 100,000 queues with their figures. */
+/**
+ * Largest answer in bytes: 100,000 queues with their figures.
+ * @limit Servers | A response of RabbitMQ's management API | {size}
+ */
 const MAX_RESPONSE_BYTES = 32 * 1024 * 1024;
 
 /** The user that every new server has, who is let in from the same machine only. */

@@ -7,7 +7,9 @@ export interface Message extends Received {
   readonly value: Uint8Array;
 }
 
+/** @limit Views | Redis channels: messages kept | the newest {count} */
 export const MAX_MESSAGES = 10_000;
+/** @limit Views | Redis channels: messages kept, together | {size} */
 export const MAX_BYTES = 32 * 1024 * 1024;
 
 const MESSAGES: LogKind<Message> = {

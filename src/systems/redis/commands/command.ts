@@ -1,5 +1,6 @@
 // The facts about one Redis command, and the helpers with which the tables of this folder declare them.
 
+/** @limit Views | Redis console: elements of a read | {count} */
 export const MAX_RESPONSE_ELEMENTS = 10_000;
 
 /** Which part of its keys a command reads. `console/size-check.ts` has the rule for each. */

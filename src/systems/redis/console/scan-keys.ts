@@ -7,7 +7,10 @@ import { KEYS_MOVED, KeyWalk, planWalk } from "../keys/key-walk";
 import type { RedisTree } from "../tree/redis-tree";
 import { MAX_RESPONSE_BYTES } from "./size-check";
 
-/** The matches so far are returned after this many keys, or on a very slow link after this many timeouts. */
+/**
+ * The matches so far are returned after this many keys, or on a very slow link after this many timeouts.
+ * @limit Views | Redis console: keys that `KEYS` scans | {count}
+ */
 const MAX_SCANNED_KEYS = 10_000_000;
 const MAX_TIMEOUTS = 6;
 

@@ -10,8 +10,12 @@ import { parseProperties } from "../values/properties";
 import { TYPES } from "../values/types";
 import type { ConsoleCall } from "./call";
 
+/** @limit Views | Redis console: size of a read | about {size} */
 export const MAX_RESPONSE_BYTES = 8 * 1024 * 1024;
-/** Elements that the server may visit for a smaller response. */
+/**
+ * Elements that the server may visit for a smaller response.
+ * @limit Views | Redis console: elements that a command such as `LPOS` may search | {count}
+ */
 const MAX_VISITED = 100_000;
 
 /** Counts the elements of the types of which the editor shows only a part. */

@@ -131,9 +131,15 @@ export async function readScanned({ reader, members, type, part, total, namesOnl
   };
 }
 
-/** Up to this number of fields, all names are read, so that they can be sorted and paged in both directions. */
+/**
+ * Up to this number of fields, all names are read, so that they can be sorted and paged in both directions.
+ * @limit Servers | A Redis hash that is shown sorted | {count} fields
+ */
 export const MAX_NAMES = 20_000;
-/** Largest hash in bytes whose names are all read. */
+/**
+ * Largest hash in bytes whose names are all read.
+ * @limit Servers | A Redis hash that is shown sorted, in bytes | {size}
+ */
 const MAX_NAMED_HASH_BYTES = 64 * 1024 * 1024;
 /** Number of fields up to which a hash of unknown size counts as small. */
 const MAX_SMALL_HASH_FIELDS = 1_000;

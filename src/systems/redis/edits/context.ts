@@ -51,7 +51,10 @@ export const readTtls = async (
 ): Promise<readonly (number | undefined)[]> =>
   (await askEach(context, ["PTTL"], keys)).map((ttl) => (isFailure(ttl) ? ifUnavailable(ttl) : numberIn(ttl)));
 
-/** Largest value in bytes that can be edited, since it is read, compared and written as a whole. */
+/**
+ * Largest value in bytes that can be edited, since it is read, compared and written as a whole.
+ * @limit Edits | A Redis value saved from an editor | {size}
+ */
 const MAX_EDITABLE_BYTES = 4 * 1024 * 1024;
 
 export interface WholeValue {

@@ -12,9 +12,17 @@ import { arrayIn, numberIn } from "../client/replies";
 import { RESCAN_MS } from "../keys/scan-rounds";
 import { BoundedReads, ReadHistory } from "./bounded-reads";
 
-/** Bytes that one reader keeps of all its responses. */
+/**
+ * Bytes that one reader keeps of all its responses.
+ * @limit Servers | Jobs that a refresh reads in one database | {size}. Beyond that, a queue shows only how many jobs
+ * wait.
+ */
 export const MAX_READ_BYTES = 32 * 1024 * 1024;
-/** Bytes of one response in a refresh. */
+/**
+ * Bytes of one response in a refresh.
+ * @limit Servers | Jobs that a refresh reads in one response | {size}. Beyond that, a queue shows only how many jobs
+ * wait.
+ */
 const MAX_RESPONSE_BYTES = 4 * 1024 * 1024;
 
 export interface ReaderOptions {

@@ -9,7 +9,9 @@ export interface LoggedCommand extends MonitorLine, Received {
   readonly clientName?: string;
 }
 
+/** @limit Views | Redis profiler: commands kept | the newest {count} */
 const MAX_COMMANDS = 50_000;
+/** @limit Views | Redis profiler: commands kept, together | {size} */
 const MAX_BYTES = 32 * 1024 * 1024;
 
 const COMMANDS: LogKind<LoggedCommand> = {

@@ -3,7 +3,10 @@ import { arrayIn, bytesIn } from "../client/replies";
 import { encodeReply } from "../client/resp";
 import { type KeyReader, PAGE_BYTES } from "./key-reader";
 
-/** Longer values are not read, since HSCAN and HMGET cannot return only the beginning. */
+/**
+ * Longer values are not read, since HSCAN and HMGET cannot return only the beginning.
+ * @limit Servers | A value of a Redis hash | {size}
+ */
 export const MAX_FIELD_BYTES = 1024 * 1024;
 
 /** The bytes of a value, or only their number if there are too many. */

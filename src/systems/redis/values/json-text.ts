@@ -4,7 +4,10 @@ import { Tagged } from "../../../core/values/decoded";
 import { decodedJson } from "../../../core/values/decoded-json";
 import { fieldTag } from "../../kit/decoded-value";
 
-/** Largest number of bytes that are shown of one member. */
+/**
+ * Largest number of bytes that are shown of one member.
+ * @limit Servers | A member of a Redis collection that is shown or searched | {size}
+ */
 export const MAX_MEMBER_BYTES = 128 * 1024;
 
 /**

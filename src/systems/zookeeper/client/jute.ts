@@ -66,7 +66,10 @@ export class JuteReader {
   }
 }
 
-/** larger than the answer to `getChildren2` for a million znodes */
+/**
+ * larger than the answer to `getChildren2` for a million znodes
+ * @limit Servers | A response of ZooKeeper | {size}
+ */
 const MAX_FRAME_BYTES = 128 * 1024 * 1024;
 
 /** Splits what arrives into frames, which begin with their length. */

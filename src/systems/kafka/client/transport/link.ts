@@ -30,7 +30,10 @@ export interface RequestOptions {
   readonly pieces?: Pieces;
 }
 
-/** largest answer in bytes */
+/**
+ * largest answer in bytes
+ * @limit Servers | A response of Kafka | {size}
+ */
 const MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
 /** milliseconds without data after which a connection with a cancelled request counts as dead */
 const SILENCE = 2_000;

@@ -9,7 +9,10 @@ import type { KafkaEditContext } from "../context";
 import { isJson, isPlainlyJson } from "./registry-format";
 import type { RecordContent } from "./usual-headers";
 
-/** Longer keys are not compared. */
+/**
+ * Longer keys are not compared.
+ * @limit Edits | A key that is compared with the topic's newest keys | {size}
+ */
 const MAX_KEY_BYTES = 1_024;
 
 type Keyed = RecordContent & { readonly key: Uint8Array };

@@ -24,7 +24,10 @@ import { KeyOrder } from "./key-order";
 import type { Destination, RoutedRecord, Router } from "./router";
 import { TombstoneCheck } from "./tombstone-check";
 
-/** The first records of a topic that are compared with its newest ones. */
+/**
+ * The first records of a topic that are compared with its newest ones.
+ * @limit Edits | Keys of an import that are compared with the topic's newest keys | those of the first {count} records
+ */
 const MAX_EXAMPLES = 200;
 const MAX_EXAMPLE_BYTES = 1024 * 1024;
 /** Clocks may differ by this much. Kafka 4 accepts as much by default. */

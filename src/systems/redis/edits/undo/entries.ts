@@ -32,7 +32,10 @@ import { ReturnWarnings } from "./return-warnings";
 
 type Note = NoteOf<"entries">;
 
-/** An undo has all notes in memory. */
+/**
+ * An undo has all notes in memory.
+ * @limit Edits | The entries of one Redis key that Undo keeps | {size}
+ */
 const MAX_NOTED_BYTES = 32 * 1024 * 1024;
 
 /** The entries of one transaction. The longer their comparison takes, the likelier another write aborts it. */

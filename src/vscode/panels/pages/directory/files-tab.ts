@@ -16,6 +16,7 @@ import { LABELS, readStatusCell, writeFileRow, writeRowActions } from "./file-ro
 import { describeTotals } from "./heading";
 import { type DirectorySnapshot, TABS } from "./reading";
 
+/** @limit Views | HDFS directory: rows shown | {count} */
 const MAX_SHOWN_ROWS = 2_000;
 /** The orders that need no sizes. */
 const LISTED_COLUMNS = ["name", "modified", "owner", "permission"];

@@ -25,7 +25,11 @@ export const LIST_ACTIONS = {
   open: "open",
 } as const;
 
-/** Characters of a row that the filter searches beyond its cells. */
+/**
+ * Characters of a row that the filter searches beyond its cells.
+ * @limit Views | Text of a job that the filter searches | its cells, and the first {count} characters of its error and
+ * values
+ */
 export const MAX_SEARCH_LENGTH = 10_000;
 
 const SHIFTED = text("The list changed while it was read, so some rows may be missing.");

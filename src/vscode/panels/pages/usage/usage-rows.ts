@@ -34,7 +34,10 @@ import type { FrameParts, InitialChoices, Matches, PageRow, RowView, Table } fro
 import { NONE, TableWriter } from "../../frame/table-writer";
 import { toMatchedRow } from "../../frame/values/cell-value";
 
-/** rows that are sent: of a million keys the first ones in the chosen order */
+/**
+ * rows that are sent: of a million keys the first ones in the chosen order
+ * @limit Views | Key analysis: rows shown | {count}
+ */
 export const MAX_ROWS = 2_000;
 
 const SORTS = [...MEASURES, "name"] as const;
