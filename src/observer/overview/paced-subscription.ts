@@ -12,6 +12,7 @@ export interface Pace {
 
 /** A read that takes longer stretches the interval in proportion. At 5 seconds, a monitor then works 1 % of the time. */
 const CHEAP_READ_MS = 50;
+/** Slow reads can stretch the time between refreshes up to this. */
 const MAX_STRETCHED_MS = 30_000;
 /** The quickest of so many reads counts. The first ones load code and log in, and rates need them soon. */
 const MEASURED_READS = 3;

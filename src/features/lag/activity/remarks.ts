@@ -13,6 +13,7 @@ import type { PartitionMoves } from "./partition-moves";
 import { isAbandonedJoin, nameStay, type Stay } from "./stays";
 import { hadWaiting, listOwnPartitions } from "./unrecorded-limit";
 
+/** A group gets only the first remarks whose facts hold. */
 const MAX_REMARKS = 2;
 /** An event older than this has nothing to do with what the user is trying now. */
 const MAX_AGE_MS = 15 * 60_000;

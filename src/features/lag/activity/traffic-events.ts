@@ -4,6 +4,7 @@ import type { ActivityEvent } from "./activity";
 import { isBackward, type Move } from "./moves";
 import type { PartitionMoves } from "./partition-moves";
 
+/** More writes and commits than this between two changes of members fold into one line. */
 const MAX_LINES = 10;
 /** Below this rate of offsets per second, a person may be sending them, who wants to see the last ones. */
 const MIN_STEADY_RATE = 0.5;
