@@ -81,7 +81,7 @@ function clusterDown(members: readonly Member[], shards: readonly Shard[], hasCa
       count(needed),
     );
     const fix = text(
-      "Start the failed masters. If they are gone for good, run CLUSTER FAILOVER TAKEOVER on their replicas.",
+      "Start the failed masters. If they are gone for good, run CLUSTER FAILOVER TAKEOVER on their replicas. That loses the writes which the replicas have not received.",
     );
     const clause = text("the cluster has no majority of its masters");
     return [{ rule, ...outage(clause), text: joinSentences(found, numbers), fix }];
