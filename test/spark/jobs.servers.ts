@@ -50,7 +50,8 @@ describe("a job on Spark", () => {
     { status: string; numTasks: number; numCompletedTasks: number; numFailedTasks: number }[]
   > {
     const get = async (path: string) => (await fetch(`http://127.0.0.1:${uiPort}/api/v1/applications${path}`)).json();
-    return get(`/${(await get(""))[0].id}/jobs`) as ReturnType<typeof listJobs>;
+    const [{ id }] = (await get("")) as [{ id: string }];
+    return get(`/${id}/jobs`) as ReturnType<typeof listJobs>;
   }
   const awaitScan = () =>
     eventually("a scan under way", async () =>

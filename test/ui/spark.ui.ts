@@ -69,11 +69,18 @@ describe("a large table behind a slow link", () => {
     await workbench.picture("spark-running");
     await note("Computed by Spark").waitFor();
     await showsCells("899998", "Lyon", "998.50", "899999");
-    assert.match(await frame().locator(".data-row").first().textContent(), /^–/);
+    assert.match(`${await frame().locator(".data-row").first().textContent()}`, /^–/);
     await frame().locator(".data-row .data-cell").first().dblclick();
     await frame().getByText('"998.50"').waitFor();
     await assertAccessible(frame());
     await workbench.picture("spark-rows");
+  });
+
+  it("still has them after another editor was in front", async () => {
+    await workbench.runCommand("File: New Untitled Text File");
+    await workbench.runCommand("View: Close Editor");
+    await note("Computed by Spark").waitFor();
+    await showsCells("899998", "Lyon", "998.50", "899999");
   });
 
   it("starts no job for a changed query, and cancels one on request", async () => {
@@ -90,7 +97,8 @@ describe("a large table behind a slow link", () => {
   });
 
   it("sorts, and loads further rows", async () => {
-    await button("Try Again").click();
+    await button("Run Here").click();
+    await button("Run on Spark").click();
     await note("Showing the first 10,000 of 900,000 rows.").waitFor();
     await showsCells("0", "Oslo", "0.50", "1000");
     await button("Load More").click();

@@ -32,7 +32,9 @@ export const OUT_OF_TIME: Gap = gap(
 );
 
 export const OUT_OF_GROUPS: Gap = gap(
-  text("The count stopped at its limit of groups, so it covers only the rows that were read until then."),
+  text(
+    "The count stopped at its limit of groups, so it covers only the rows that were read until then. For a table in HDFS, Spark has no such limit.",
+  ),
 );
 
 const NO_PARTITION = text("No partition with rows matches the condition.");

@@ -18,24 +18,16 @@ import type { Table } from "../../decoders/table";
 import { OPTION_NAMES, type OptionName, type OptionValues } from "../../decoders/text-options";
 import type { TableFormat } from "../../observer/exports/export-table";
 import type { ExportedRows } from "../../observer/exports/exported-rows";
-import type { EstimateCost } from "../../observer/tables/read-meter";
-import type { SparkPlace } from "../../observer/tables/spark";
-import { classifyRowInput } from "../../tables/row-filter";
 import { toNamedRow } from "../../tables/rows";
 import { SeenGaps } from "../../tables/seen-gaps";
 import { chainWith, OPTION_TITLES, shownOptions } from "../../tables/text-choices";
-import { type DataFilter, hasFilter, pickFilter } from "../../webview/data/filter";
-import type { DataFrame, Fact, FromData, ToData } from "../../webview/data/protocol";
+import { hasFilter } from "../../webview/data/filter";
+import type { DataFrame, Fact, FromData } from "../../webview/data/protocol";
 import { DATA_WORDS } from "../../webview/data/words";
-import { countKey } from "../../webview/shared/count";
-import { type ChooseRows, compileDataFilter, formatCellCondition, formatCellSearch, prepareChoice } from "./data-query";
+import { type ChooseRows, formatCellCondition, formatCellSearch, prepareChoice } from "./data-query";
 import { readMessage } from "./messages";
+import { type QueryHost, TableQueries } from "./queries";
 import { readPage } from "./read-page";
-import { RowSearch } from "./row-search";
-import { SparkCount } from "./spark-count";
-import { toSparkQuestion } from "./spark-query";
-import { SparkSearch } from "./spark-search";
-import { type ShownCount, TableCount } from "./table-count";
 
 type Message<T extends FromData["type"]> = Extract<FromData, { type: T }>;
 
@@ -54,26 +46,19 @@ export interface ExportForm {
 }
 
 /** What the conversation needs from the window. */
-export interface DataHost {
+export interface DataHost extends QueryHost {
   readonly title: string;
   /** advice for files that are not tables */
   readonly otherwise: Text;
-  reader(): LocaleContext;
-  post(message: ToData): void;
   /**
    * Opens the table; reads only what is needed to know its columns.
    * @param chosen the format and options that the user chose, as a rule writes them
    */
   open(signal: AbortSignal, chosen?: string): Promise<Table>;
-  /** Begins to measure a pass through the table that was opened last, if that is on a server. */
-  measureRead?(): EstimateCost | undefined;
-  /** Where Spark finds the table, if it can, and whether the connection names a server. */
-  locateForSpark?(): (Pick<SparkPlace, "sessions" | "address"> & { readonly hasServer: boolean }) | undefined;
   /** Asks for another value of an option; undefined if the user cancels. */
   chooseOption(table: Table, name: OptionName): Promise<OptionValues | undefined>;
   /** Saves the options as a rule. True if a rule now applies them to this table. */
   remember(table: Table): Promise<boolean>;
-  copy(content: string): Promise<void>;
   chooseForm?(question: FormQuestion): Promise<ExportForm | undefined>;
   /** Asks for a file, and writes the rows to it: all of them, unless `choose` is given. */
   exportRows(format: TableFormat, chosen?: string, choose?: ChooseRows): Promise<void>;
@@ -100,12 +85,7 @@ export class DataConversation {
   private table: Promise<Table> | undefined;
   /** aborted when the view is closed or the file is read again */
   private current = new AbortController();
-  private search = new AbortController();
-  /** the search that “Continue Search” continues */
-  private lastSearch: RowSearch | undefined;
-  /** the rows from Spark, while they are shown */
-  private sparkSearch: SparkSearch | undefined;
-  private count: ShownCount | undefined;
+  private queries: TableQueries | undefined;
   /** aborted when the webview asks for other rows */
   private reading = new AbortController();
   /** number of columns that the webview knows */
@@ -142,8 +122,7 @@ export class DataConversation {
 
   dispose(): void {
     this.current.abort();
-    this.endCount();
-    this.sparkSearch?.dispose();
+    this.queries?.dispose();
   }
 
   private reset(): void {
@@ -151,8 +130,7 @@ export class DataConversation {
     this.dispose();
     this.current = new AbortController();
     this.table = undefined;
-    this.lastSearch = undefined;
-    this.sparkSearch = undefined;
+    this.queries = undefined;
     this.gaps = new SeenGaps();
   }
 
@@ -164,6 +142,11 @@ export class DataConversation {
     this.table ??= this.host.open(signal, this.chosen);
     const table = await this.table;
     if (signal.aborted) return;
+    this.queries ??= new TableQueries(table, this.host, this.gaps, signal, {
+      sendNew: (shown) => this.sendNewColumns(shown),
+      restore: () => this.columns > table.columns.length && this.sendColumns(table),
+    });
+    const { queries } = this;
     switch (message.type) {
       case "ready":
       case "retry":
@@ -171,13 +154,13 @@ export class DataConversation {
       case "rows":
         return this.sendRows(table, message, signal);
       case "search":
-        return this.find(table, message, signal);
+        return queries.find(message);
       case "count":
-        return this.countRows(table, message);
+        return queries.countRows(message);
       case "stopCount":
-        return this.count?.stop();
+        return queries.count?.stop();
       case "spark":
-        return this.askSpark(table, message, signal);
+        return queries.askSpark(message);
       case "copyGroups":
       case "exportGroups":
         return this.deliverGroups(message);
@@ -185,7 +168,7 @@ export class DataConversation {
         return this.actOnCell(table, message, signal);
       case "row": {
         const json = decodedJson(
-          toNamedRow(this.sparkSearch?.table ?? table, await this.readRow(table, message.index, signal)),
+          toNamedRow(queries.sparkRows ?? table, await this.readRow(table, message.index, signal)),
         );
         const isCut = json.length > MAX_ROW_LENGTH;
         const more = isCut ? `…\n\n${render(CUT, this.host.reader())}` : "";
@@ -196,9 +179,7 @@ export class DataConversation {
         const row = await this.readRow(table, message.index, signal);
         const { column } = message;
         return this.host.copy(
-          column === undefined
-            ? decodedJson(toNamedRow(this.sparkSearch?.table ?? table, row))
-            : formatValue(row[column]),
+          column === undefined ? decodedJson(toNamedRow(queries.sparkRows ?? table, row)) : formatValue(row[column]),
         );
       }
       case "copyText":
@@ -221,13 +202,13 @@ export class DataConversation {
     const { chosen } = this;
     const choose = hasFilter(query) || query.sort || query.count ? prepareChoice(query, table) : undefined;
     const form = await this.host.chooseForm?.({ to: "export", rows: query.rows, offersWhole: choose !== undefined });
-    const found = form?.isWhole ? undefined : this.sparkSearch?.table;
+    const found = form?.isWhole ? undefined : this.queries?.sparkRows;
     if (form && found) await this.host.exportFound?.(form.format, found);
     else if (form) await this.host.exportRows(form.format, chosen, form.isWhole ? undefined : choose);
   }
 
   private async deliverGroups({ type, groups }: Message<"copyGroups" | "exportGroups">): Promise<void> {
-    const rows = this.count?.export(groups);
+    const rows = this.queries?.count?.export(groups);
     if (!rows) return;
     const to = type === "copyGroups" ? "copy" : "export";
     const form = await this.host.chooseForm?.({ to, rows: rows.lines.length });
@@ -243,8 +224,7 @@ export class DataConversation {
 
   /** @param index as in `DataRow` */
   private async readRow(table: Table, index: number, signal: AbortSignal) {
-    const search = this.sparkSearch ?? this.lastSearch;
-    const page = await (index < 0 ? search?.table.rows(-1 - index, 1, signal) : table.rows(index, 1, signal));
+    const page = await (index < 0 ? this.queries?.searched?.rows(-1 - index, 1, signal) : table.rows(index, 1, signal));
     return page?.rows[0] ?? [];
   }
 
@@ -336,143 +316,16 @@ export class DataConversation {
   }
 
   private sendNewColumns(table: Table): void {
-    if (table.columns.length > this.columns) this.host.post({ type: "columns", columns: this.describeColumns(table) });
+    if (table.columns.length > this.columns) this.sendColumns(table);
+  }
+
+  private sendColumns(table: Table): void {
+    this.host.post({ type: "columns", columns: this.describeColumns(table) });
   }
 
   private warning(): { readonly problem?: string } {
     const { warning } = this.gaps;
     return warning ? { problem: render(warning, this.host.reader()) } : {};
-  }
-
-  /** Filters and sorts until there are enough matches, the table ends, or another search starts. */
-  private async find(table: Table, message: Message<"search">, current: AbortSignal): Promise<void> {
-    const { sort, from, count } = message;
-    const sought = pickFilter(message);
-    this.endSearch(table);
-    if (!count || !this.count?.serves(sought, count)) this.endCount();
-    if (!hasFilter(sought) && !sort && !count) return;
-    this.search = new AbortController();
-    const signal = AbortSignal.any([this.search.signal, current]);
-    const translate = (sentence: Text) => render(sentence, this.host.reader());
-    const found = { type: "found", ...sought, sort, ...(count?.group && { group: count.group.id }) } as const;
-    try {
-      if (from === 0 || !this.lastSearch)
-        this.lastSearch = new RowSearch(table, compileDataFilter(message, table), this.gaps, sort);
-    } catch (error) {
-      if (!isFailure(error)) throw error;
-      return this.host.post({
-        ...found,
-        rows: [],
-        searched: 0,
-        state: "done",
-        ...this.describeInvalid(error, sought, table),
-      });
-    }
-    const search = this.lastSearch;
-    const { kind } = search.filter;
-    const estimate = sort || from === 0 ? this.host.measureRead?.() : undefined;
-    await search.run(from, signal, (progress) => {
-      const { warning, hint } = search;
-      const cost = progress.state === "searching" ? estimate?.(search.table, progress.searched) : undefined;
-      if (progress.searched > from) this.sendNewColumns(table);
-      this.host.post({
-        ...found,
-        ...progress,
-        kind,
-        hint: hint && translate(hint),
-        undecided: warning && translate(warning),
-        ...(cost && { cost: translate(cost) }),
-        ...this.warning(),
-      });
-    });
-  }
-
-  private async countRows(table: Table, message: Message<"count">): Promise<void> {
-    const { count: choices, again } = message;
-    const input = pickFilter(message);
-    this.endSearch(table);
-    if (!again && this.count?.serves(input, choices)) return this.count.list(choices);
-    this.endCount();
-    let count: TableCount;
-    try {
-      count = new TableCount(table, input, compileDataFilter(input, table), choices, () => this.sendCount(table));
-    } catch (error) {
-      if (!isFailure(error)) throw error;
-      const invalid = this.describeInvalid(error, input, table);
-      return this.host.post({ type: "counted", ...input, key: countKey(choices), read: 0, state: "done", ...invalid });
-    }
-    this.count = count;
-    await count.run(this.host.measureRead?.());
-  }
-
-  private sendCount(table: Table): void {
-    this.sendNewColumns(table);
-    if (this.count) this.host.post(this.count.toMessage(this.host.reader()));
-  }
-
-  private async askSpark(table: Table, message: Message<"spark">, signal: AbortSignal): Promise<void> {
-    const { action, sort, count } = message;
-    const located = this.host.locateForSpark?.();
-    if (action === "cancel") return this.sparkSearch ? this.sparkSearch.cancel() : this.count?.stop();
-    if (!located) return;
-    const place = { ...located, table };
-    const earlier = action === "more" ? this.sparkSearch : undefined;
-    const question = toSparkQuestion(
-      message,
-      table,
-      count?.group && this.count?.findValues(count.group.id),
-      earlier?.size,
-    );
-    if (action === "copy") {
-      const { formatSparkProgram } = await import("../../observer/tables/spark");
-      return this.host.copy(await formatSparkProgram(place, question, signal));
-    }
-    const input = pickFilter(message);
-    const kind = input.meaning ?? classifyRowInput(input.text, table).kind;
-    if (!earlier) this.endSearch(table);
-    if (count && "by" in question) {
-      this.endCount();
-      const counting = new SparkCount({ ...input, kind }, count, () => this.sendCount(table));
-      this.count = counting;
-      return counting.run(place, question);
-    }
-    // The count of the group's own list would go on reading the whole table.
-    if (this.count instanceof TableCount) this.count.stop();
-    const search: SparkSearch =
-      earlier ??
-      new SparkSearch(table, this.host.reader, (found) => {
-        this.sendNewColumns(search.table);
-        this.host.post({
-          type: "found",
-          ...input,
-          kind,
-          sort,
-          ...(count?.group && { group: count.group.id }),
-          ...found,
-        });
-      });
-    this.sparkSearch = search;
-    if (!("by" in question)) await search.run(place, question);
-  }
-
-  /** Ends the search of either engine. The columns that only Spark has found end with it. */
-  private endSearch(table: Table): void {
-    this.search.abort();
-    this.sparkSearch?.dispose();
-    this.sparkSearch = undefined;
-    if (this.columns > table.columns.length) this.host.post({ type: "columns", columns: this.describeColumns(table) });
-  }
-
-  private describeInvalid(failure: Failure, filter: DataFilter, table: Table) {
-    return {
-      kind: filter.meaning ?? classifyRowInput(filter.text, table).kind,
-      invalid: paragraph(failure, (sentence) => render(sentence, this.host.reader())),
-    };
-  }
-
-  private endCount(): void {
-    this.count?.dispose();
-    this.count = undefined;
   }
 
   private fail(error: unknown, message: FromData): void {

@@ -17,7 +17,7 @@ describe("the cost of a table's read", () => {
     const meter = new ReadMeter({ now: () => now });
     const session = { read: async () => ({ bytes: { length: 10 * MB }, total: fileBytes }) } as unknown as FileSession;
     const ask = meter.begin();
-    await meter.watch(session).read(root("p", "hdfs"), {}, NEVER);
+    await meter.watch(session).read(root("p", "hdfs"), { offset: 0, length: 10 * MB }, NEVER);
     now = seconds * 1_000;
     const cost = ask(table as Table, rows);
     return cost && render(cost, english());
