@@ -142,12 +142,13 @@ class Translator {
       .filter(({ isPartition }) => isPartition || !json)
       .map((column) => {
         checkReadable(column);
-        const { name, cell } = column;
-        const onNull = "null".includes(search.part) ? possibly(isNull(cell.value)) : NEVER;
+        const { name, cell, isPartition } = column;
+        const findsNull = "null".includes(search.part);
         return this.add({
           name,
           cell,
-          verdict: any(findText(cell, search), onNull),
+          verdict: any(findText(cell, search), findsNull ? possibly(isNull(cell.value)) : NEVER),
+          needsPresence: findsNull && !isPartition ? { column: name, path: [] } : undefined,
           decide: (value) => decide([value]),
         });
       });
