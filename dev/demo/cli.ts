@@ -1,3 +1,4 @@
+import "../../src/core/built-ins";
 import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { parseArgs } from "node:util";

@@ -1,3 +1,4 @@
+import "../../src/core/built-ins";
 import { join } from "node:path";
 import {
   clusterStatus,
