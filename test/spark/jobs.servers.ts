@@ -29,6 +29,12 @@ import sys
 from pyspark.sql import SparkSession, functions as F
 rows = SparkSession.builder.remote(sys.argv[1]).getOrCreate().range(0, ${ROWS}, 1, 24)
 rows.select((F.col("id") % ${ROWS - 7}).alias("id")).write.parquet(sys.argv[2])`;
+const WRITE_WIDENED = `
+import sys
+from pyspark.sql import SparkSession
+rows = SparkSession.builder.remote(sys.argv[1]).getOrCreate().range(0, 3, 1, 1)
+for kind in ["int", "bigint"]:
+    rows.select(rows.id.cast(kind)).write.mode("append").parquet(sys.argv[2])`;
 const DUPLICATES = { by: ["id"], minCount: 2, engine: "spark" } as const;
 const ON_SPARK = { engine: "spark" } as const;
 
@@ -141,6 +147,33 @@ describe("a job on Spark", () => {
       api.count(toLink(TOP, "short.csv"), { ...ON_SPARK, by: ["city"] }),
       /The job on Spark at .* failed/,
     );
+  });
+
+  it("reads CSV files with the unnamed index of pandas", async () => {
+    for (const name of ["a", "b"])
+      await write(`indexed/${name}.csv`, ",zip,bal\n0,01234,1.5\n1,99999,2.0\n2,01234,3.0\n");
+    const { groups } = await openApi().count(toLink(TOP, "indexed"), { ...ON_SPARK, by: ["zip"], measure: "1" });
+    assert.deepEqual(
+      groups.map(({ values, count, sum }) => [values[0], count, `${sum}`]),
+      [
+        ["01234", 4, "4"],
+        ["99999", 2, "2"],
+      ],
+    );
+  });
+
+  it("names the cause if files differ in their header, or in the type of a column", async () => {
+    await write("headers/a.csv", "id,city\n1,Oslo\n2,Lyon\n");
+    await write("headers/b.csv", "city,id\nGraz,3\nOslo,4\n");
+    await assert.rejects(openApi().count(toLink(TOP, "headers"), { ...ON_SPARK, by: ["city"] }), {
+      code: "unsupported",
+      message: /differ in their header.*headers\/b\.csv/,
+    });
+    await runPySpark(["-c", WRITE_WIDENED, `${spark.url}/;token=${TOKEN}`, `${hdfs.fs}/${TOP}/widened`]);
+    await assert.rejects(openApi().count(toLink(TOP, "widened"), ON_SPARK), {
+      code: "unsupported",
+      message: /differ in the type of a column.*"INT"/,
+    });
   });
 
   it("is refused if Spark sees other files at the path", async () => {

@@ -40,10 +40,11 @@ const WRITE_LAKES = `
 import sys
 from pyspark.sql import SparkSession
 spark = SparkSession.builder.remote(sys.argv[1]).getOrCreate()
-rows = "SELECT id, concat('c', id % 3) AS city, timestamp_seconds(1774742400 + id * 3600) AS at FROM range(20)"
-for name, kind in [(f"delta.\`{sys.argv[2]}/delta\`", "delta"), ("lake.iceberg", "iceberg")]:
-    spark.sql(f"CREATE TABLE {name} USING {kind} PARTITIONED BY (city) AS {rows}").collect()
-    spark.sql(f"DELETE FROM {name} WHERE id < 5").collect()`;
+rows = spark.range(20).selectExpr("id", "concat('c', id % 3) AS city", "timestamp_seconds(1774742400 + id * 3600) AS at")
+for first in [0, 5]:
+    kept = rows.where(rows.id >= first)
+    kept.write.format("delta").mode("overwrite").partitionBy("city").save(f"{sys.argv[2]}/delta")
+    kept.writeTo("lake.iceberg").using("iceberg").partitionedBy("city").createOrReplace()`;
 
 describe("Spark 3.5 with Delta Lake and Iceberg", () => {
   const { hdfs } = servers();

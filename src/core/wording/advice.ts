@@ -16,7 +16,11 @@ const ADDRESS_FIELDS = ["url", "brokers", "servers"];
 export const nameField = (name: string): Message =>
   advise(
     text("the field “{0}”", name),
-    ADDRESS_FIELDS.includes(name) ? { connectionString: "the connection string" } : {},
+    ADDRESS_FIELDS.includes(name)
+      ? { connectionString: "the connection string" }
+      : name === "spark"
+        ? { connectionString: "SPARK_REMOTE" }
+        : {},
   );
 
 export const readAs = (format: string): Message =>

@@ -76,7 +76,7 @@ async function prepare(call: Call, input: QueryInput & Pick<SearchInput, "query"
   const query = { conditions, source: { paths }, chain: parseFormat(call, input.as), isTable: true };
   const table = openQueriedTable(observer, address, query, signal, undefined).then(
     (opened) => opened.table,
-    (error: unknown) => Promise.reject(error instanceof DecodeError ? spark.explainNoTable(error.why) : error),
+    (error: unknown) => Promise.reject(error instanceof DecodeError ? spark.explainUnopened(error.why) : error),
   );
   // It is awaited only after the first call to Spark, which may fail too.
   table.catch(() => {});

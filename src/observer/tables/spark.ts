@@ -135,8 +135,11 @@ async function requireSource({ sessions, address }: SparkPlace, signal: AbortSig
   return source;
 }
 
-export const explainNoTable = (why?: Text): Failure =>
-  new Failure({ code: "unsupported", what: text("Spark runs only queries on a data file or directory in HDFS."), why });
+export const explainNoTable = (): Failure =>
+  new Failure({ code: "unsupported", what: text("Spark runs only queries on a data file or directory in HDFS.") });
+
+export const explainUnopened = (why: Text): Failure =>
+  new Failure({ code: "unsupported", what: text("A query on Spark needs a table that also opens here."), why });
 
 /** Lists the table's files, apart from the partitions that the filter rules out. */
 async function listTable(

@@ -54,7 +54,14 @@ const edits = {
 };
 
 /** The calls of Spark Connect. `core/contract/spark.ts` has the plans that they can carry, which only read. */
-const SPARK_METHODS = ["AnalyzePlan", "Config", "ExecutePlan", "Interrupt", "ReleaseSession"] as const;
+const SPARK_METHODS = [
+  "AnalyzePlan",
+  "Config",
+  "ExecutePlan",
+  "FetchErrorDetails",
+  "Interrupt",
+  "ReleaseSession",
+] as const;
 export type SparkMethod = (typeof SPARK_METHODS)[number];
 const spark = { when: "to Spark, in a query that you run there", names: SPARK_METHODS };
 

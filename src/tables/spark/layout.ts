@@ -172,9 +172,11 @@ export function planLayout(
     };
   }
   if (read.format === "csv") {
+    const written = read.options.enforceSchema ? listWrittenNames(table, stored) : stored;
     // Spark reads an empty cell as null.
-    const columns = toColumns(column, (name) => ({ value: call("coalesce", column(name), ""), type: TEXT }));
-    return { input: { ...read, options: strict, schema: asText(stored) }, columns, ...place };
+    const readCell = (name: string) => call("coalesce", column(written[stored.indexOf(name)] ?? name), "");
+    const columns = toColumns(column, (name) => ({ value: readCell(name), type: TEXT }));
+    return { input: { ...read, options: strict, schema: asText(written) }, columns, ...place };
   }
   const hasInt96 = /^\s*\w+ int96 /im.test(table.schema?.text ?? "");
   const columns = toColumns(column, (name) => {
@@ -189,6 +191,15 @@ export function planLayout(
   // With the schema, Spark does not read all footers again.
   const options = { ...strict, ...(read.format === "parquet" && PARQUET_OPTIONS) };
   return { input: { ...read, options, schema: found }, columns, ...place };
+}
+
+/** The names as the header has them, which Spark compares. We number a column without a name, such as pandas' index. */
+function listWrittenNames(table: Table, names: readonly string[]): readonly string[] {
+  const header = table.textOptions?.detected?.firstRecord?.cells ?? [];
+  const shown = listColumnNames(table);
+  const written = names.map((name) => header[shown.indexOf(name)] ?? name);
+  if (new Set(written).size < written.length) throw refuseTable(text("The table's header has a name twice."));
+  return written;
 }
 
 /** For the formats and writers whose `timestamp` is an instant, and not a wall-clock time. */

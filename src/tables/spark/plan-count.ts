@@ -30,9 +30,11 @@ export interface CountPlan {
 function readCounted(field: string, { columns }: SparkLayout): PathValue {
   const { column: counted, path } = locateField(field, columns);
   const found = readPath(counted.cell, path);
-  if (!found)
-    throw refuseField(field, text("The path leads through a list, or to no field of the column “{0}”.", counted.name));
-  return found;
+  if (found) return found;
+  const isList = (length: number) => readPath(counted.cell, path.slice(0, length))?.type.kind === "list";
+  if (path.some((_, length) => isList(length)))
+    throw refuseField(field, text("The path leads through a list, whose items only a condition can test on Spark."));
+  throw refuseField(field, text("The path leads to no field of the column “{0}”.", counted.name));
 }
 
 export function readMeasured(field: string, table: Table, layout: SparkLayout): MeasurePlan {

@@ -12,7 +12,7 @@ import { thousandths } from "../figures";
 import { type Stage, withObserver } from "./compare";
 import { type LargeTable, measureOnLink, QUESTIONS } from "./large-table";
 
-const ROUNDS = 5;
+const ROUNDS = 3;
 
 interface SparkTable extends LargeTable {
   /** Lets a running Python ask a question in a new session. */

@@ -16,10 +16,14 @@ const WINDOW_BYTES = 4 * 1024 * 1024;
 
 /** A call that did not succeed, although the server responded. */
 export class CallError extends Error {
-  /** @param status The status of gRPC, or what was wrong with the response. */
+  /**
+   * @param status The status of gRPC, or what was wrong with the response.
+   * @param details The encoded `google.rpc.Status`, if the server has sent one.
+   */
   constructor(
     readonly status: number | "tooLarge" | "notGrpc",
     message = "",
+    readonly details?: Uint8Array,
   ) {
     super(message);
   }
@@ -124,7 +128,8 @@ function measureMessage(bytes: Buffer): number {
 function checkStatus(headers: IncomingHttpHeaders): void {
   const { ":status": http, "grpc-status": status, "grpc-message": reason = "" } = headers;
   if (status === "0") return;
-  if (status !== undefined) throw new CallError(Number(status), percentDecoded(`${reason}`));
+  const details = Buffer.from(`${headers["grpc-status-details-bin"] ?? ""}`, "base64");
+  if (status !== undefined) throw new CallError(Number(status), percentDecoded(`${reason}`), details);
   if (http !== undefined && !headers["content-type"]?.startsWith("application/grpc"))
     throw new CallError(HTTP_STATUSES[Number(http)] ?? "notGrpc", `HTTP ${http}`);
   // Without a status, the responses so far may be only a part.

@@ -1,19 +1,29 @@
 import type { Server } from "../../../core/contract/server";
 import { Failure } from "../../../core/failure";
 import { type Message, size, text } from "../../../core/text";
+import { nameField } from "../../../core/wording/advice";
 import { errorCode, requestFailure, serverWords } from "../../kit/network-failure";
 import { CallError, MAX_RESPONSE_BYTES } from "./channel";
 
 const [CANCELLED, PERMISSION_DENIED, UNIMPLEMENTED, UNAVAILABLE, UNAUTHENTICATED] = [1, 7, 12, 14, 16];
 
 const CHECK_ADDRESS = text(
-  "Check that the field “spark” has the port of Spark Connect, usually 15002, and has {0} only if that port uses TLS.",
+  "Check that {0} has the port of Spark Connect, usually 15002, and has {1} only if that port uses TLS.",
+  nameField("spark"),
   "/;use_ssl=true",
 );
 
-/** @param name Such as "Spark at localhost:15002". */
-export function toSparkFailure(error: unknown, name: Message, fields: Server["fields"]): Failure {
-  if (error instanceof CallError) return explainStatus(error, name);
+/**
+ * @param name Such as "Spark at localhost:15002".
+ * @param causes The messages of a job's error and of its causes, the outermost first.
+ */
+export function toSparkFailure(
+  error: unknown,
+  name: Message,
+  fields: Server["fields"],
+  causes: readonly string[] = [],
+): Failure {
+  if (error instanceof CallError) return explainStatus(error, name, causes);
   const closed = { fix: text("If it fails at once: {0}", CHECK_ADDRESS) };
   if (/^ERR_HTTP2_(?:ERROR|SESSION_ERROR)$/.test(errorCode(error)))
     return explainStatus(new CallError("notGrpc"), name);
@@ -25,7 +35,7 @@ export function toSparkFailure(error: unknown, name: Message, fields: Server["fi
   return requestFailure(error, { server: name, fields }, { closed });
 }
 
-function explainStatus({ status, message }: CallError, name: Message): Failure {
+function explainStatus({ status, message }: CallError, name: Message, causes: readonly string[] = []): Failure {
   const why = message ? serverWords(findCause(message)) : undefined;
   switch (status) {
     case "tooLarge":
@@ -56,13 +66,30 @@ function explainStatus({ status, message }: CallError, name: Message): Failure {
     case UNAVAILABLE:
       return new Failure({ code: "unavailable", what: text("{0} is not available.", name), why });
     default:
-      return explainJobError(message, name);
+      return explainJobError(causes.length > 0 ? causes : [message], name);
   }
 }
 
 /** Spark names the class of an error in brackets. Other errors come from Hadoop. */
-function explainJobError(message: string, name: Message): Failure {
-  const why = serverWords(findCause(message));
+function explainJobError(causes: readonly string[], name: Message): Failure {
+  const message = causes.join("\n");
+  // A line that ends in a colon only announces the others. The first of those names the file, and the last the cause.
+  const lines = causes.map(findCause).filter((line, at) => !line.endsWith(":") || at === causes.length - 1);
+  const why = serverWords([...new Set([lines[0], lines.at(-1)])].join(" "));
+  if (message.includes("[CANNOT_MERGE_SCHEMAS]"))
+    return new Failure({
+      code: "unsupported",
+      what: text("{0} cannot read files that differ in the type of a column.", name),
+      why,
+      fix: text("Run the query here, or only on files that agree."),
+    });
+  if (/CSV header (?:does not conform|is not equal)/.test(message))
+    return new Failure({
+      code: "unsupported",
+      what: text("{0} cannot read CSV files that differ in their header.", name),
+      why,
+      fix: text("Run the query here, or only on files that agree."),
+    });
   if (message.includes("[PATH_NOT_FOUND]"))
     return new Failure({ code: "notFound", what: text("{0} does not find the table's files.", name), why });
   if (/Permission denied: user=/.test(message))
@@ -86,4 +113,5 @@ function explainJobError(message: string, name: Message): Failure {
 const findCause = (message: string): string =>
   (message.trim().split("\n")[0] ?? "")
     .replace(/ SQLSTATE: \w+;?/, "")
-    .replace(/^Job aborted due to stage failure: .*?\): /, "");
+    .replace(/^Job aborted due to stage failure: .*?\): /, "")
+    .trimEnd();

@@ -198,7 +198,18 @@ class Session implements SparkSession {
     try {
       await this.channel.call(method, Buffer.concat([...this.identity, ...request]), read, signal);
     } catch (error) {
-      throw toSparkFailure(error, this.name, this.options.server.fields);
+      const causes = method === "FetchErrorDetails" ? [] : await this.fetchCauses(error, signal).catch(() => []);
+      throw toSparkFailure(error, this.name, this.options.server.fields, causes);
     }
+  }
+
+  /** The messages of an error and its causes. The call's own status has only the first, such as "Failed merging schemas:". */
+  private async fetchCauses(error: unknown, signal: AbortSignal): Promise<readonly string[]> {
+    if (!(error instanceof CallError)) return [];
+    // The `errorId` is in the metadata of a `google.rpc.ErrorInfo`. Spark 3.5 sends none.
+    const metadata = new Fields(error.details).message(3).message(2).messages(3);
+    const id = metadata.find((entry) => entry.string(1) === "errorId")?.string(2);
+    if (!id) return [];
+    return (await this.ask("FetchErrorDetails", string(3, id), signal)).messages(2).map((cause) => cause.string(2));
   }
 }
