@@ -130,7 +130,7 @@ const ORDERS: Record<string, FolderOrder> = {
       ["exports"],
     ],
   },
-  "observer/edits": { levels: [["outcome.ts", "plan-edit.ts"], ["console", "transfer"], ["checkpoints"], ["undo"]] },
+  "observer/edits": { levels: [["plan-edit.ts"], ["console", "transfer"], ["checkpoints"], ["undo"]] },
   "systems/redis": {
     levels: [["commands"], ["allowed.ts", "client", "permits", "replicas"], ["keys"], ["values"]],
     buildsOn: {

@@ -2,13 +2,13 @@
 
 import type { ApiFieldCondition, ApiPosition } from "../api";
 import type { ImportFormat } from "../core/contract/transfer";
+import { FORMAT_TITLES, isImportFormat } from "../core/edits/import-formats";
 import { parseDuration } from "../core/input/duration";
 import { parseMoment } from "../core/input/moment";
 import { halfWidth } from "../core/input/punctuation";
 import { offsetAt, type TimeZone } from "../core/input/time";
 import { english, render } from "../core/text";
 import { checkRuleId, type IgnoreEntry } from "../features/rules/policy";
-import { FORMAT_TITLES, isImportFormat } from "../observer/edits/transfer/import-formats";
 import { UsageError } from "./usage-error";
 
 const DIGITS = /^(\d+|\d{1,3}(,\d{3})+)$/;

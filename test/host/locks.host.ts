@@ -12,10 +12,10 @@ import { type SessionHost, SessionPool } from "../../src/connections/session-poo
 import { root } from "../../src/core/address";
 import type { Access, Connection } from "../../src/core/contract/system";
 import { hasCode } from "../../src/core/failure";
-import { LockChanges } from "../../src/observer/edits/lock-changes";
 import { LockService } from "../../src/observer/monitors/lock-service";
 import { openSession } from "../../src/systems/redis/session";
 import { redis } from "../../src/systems/redis/system";
+import { LockChanges } from "../../src/vscode/panels/pages/locks/lock-changes";
 import { eventually } from "../support/eventually";
 import { api, localProfile, setProfiles } from "./profiles";
 

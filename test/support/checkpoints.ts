@@ -8,13 +8,14 @@ import { applyRestore, type RestoreOutcome } from "../../src/observer/edits/chec
 import type { Checkpoint } from "../../src/observer/edits/checkpoints/checkpoint";
 import { CheckpointStore } from "../../src/observer/edits/checkpoints/checkpoint-store";
 import {
+  listDifferences,
   type PlannedRestore,
   planRestore,
   type RestoreOptions,
 } from "../../src/observer/edits/checkpoints/plan-restore";
-import { describeRestore, listDifferences, listWarnings } from "../../src/observer/edits/checkpoints/restore-texts";
 import { type CheckpointCall, saveCheckpoint } from "../../src/observer/edits/checkpoints/save-checkpoint";
 import { createObserver } from "../../src/observer/observer";
+import { describeRestore, listWarnings } from "../../src/vscode/checkpoints/restore-texts";
 import { testHost } from "../observer/test-host";
 import { NEVER } from "./session";
 

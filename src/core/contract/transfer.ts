@@ -75,7 +75,7 @@ export interface ImportInput {
   readChunks(signal: AbortSignal): AsyncIterable<Buffer>;
 }
 
-/** A way to read a file. `observer/edits/transfer/import-formats.ts` describes each. */
+/** A way to read a file. `core/edits/import-formats.ts` describes each. */
 export type ImportFormat = "export" | "commands" | "documents" | "kcat" | "lines" | "values" | "json" | "records";
 
 export interface ImportOptions {

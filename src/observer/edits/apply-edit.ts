@@ -8,8 +8,8 @@ import type { AppliedEdit, EditPlan } from "../../core/contract/edit";
 import type { RenderText } from "../../core/text";
 import type { Observer } from "../observer";
 import { planAgain } from "./plan-again";
+import type { OfferedEdit } from "./plan-edit";
 import { guardPlan, requireEditable } from "./plan-edit";
-import type { OfferedEdit } from "./undo/offer-undo";
 import type { UndoStore } from "./undo/undo-store";
 
 export interface EditHost {

@@ -1,5 +1,5 @@
 import type { Address } from "../../core/address";
-import type { Answers, AppliedEdit, EditPlan, EditSource, EditStep } from "../../core/contract/edit";
+import type { Answers, AppliedEdit, EditOutcome, EditPlan, EditSource, EditStep } from "../../core/contract/edit";
 import type { Connection } from "../../core/contract/system";
 import { Failure, isFailure, isUnanswered } from "../../core/failure";
 import { text, verbatim } from "../../core/text";
@@ -9,6 +9,13 @@ import type { Sessions } from "../sessions";
 export type LongTask<T> = (progress: (step: EditStep) => void, signal: AbortSignal) => Promise<T>;
 
 export type Planner = LongTask<EditPlan>;
+
+/** The plans among which the user chooses. Their `apply` takes care of the copy. */
+export interface OfferedEdit {
+  readonly plan: EditPlan;
+  /** The same edit with a copy of its values. Only a production profile offers this choice. */
+  readonly withUndo?: EditPlan;
+}
 
 /**
  * The planner of one of a system's edits, with the answers to its form.
@@ -81,6 +88,9 @@ function unconfirmedOutcome(error: unknown, at: Address): AppliedEdit {
   if (!isFailure(error) || !error.unconfirmed) throw error;
   return { done: [], failed: [error], left: [], changed: [at] };
 }
+
+export const mayHaveChanged = ({ done, failed }: EditOutcome): boolean =>
+  done.length > 0 || failed.some(({ unconfirmed }) => unconfirmed);
 
 export const profileChanged = (profile: string): Failure =>
   new Failure({

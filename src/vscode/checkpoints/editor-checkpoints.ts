@@ -4,20 +4,26 @@ import { Failure } from "../../core/failure";
 import { type Text, text, verbatim } from "../../core/text";
 import { formatPlaces } from "../../core/wording/place-names";
 import { listMarkedPlaces } from "../../observer/changes/marked-places";
-import { type Checkpoint, isCovered, listPlaces, refuseProduction } from "../../observer/edits/checkpoints/checkpoint";
+import {
+  type Checkpoint,
+  isCovered,
+  listPlaces,
+  noCheckpoints,
+  refuseProduction,
+} from "../../observer/edits/checkpoints/checkpoint";
 import type { CheckpointStore } from "../../observer/edits/checkpoints/checkpoint-store";
-import { hasCheckpoints, noCheckpoints } from "../../observer/edits/checkpoints/offers";
-import { describeGaps } from "../../observer/edits/checkpoints/restore-texts";
 import { findCheckpoint, saveCheckpoint } from "../../observer/edits/checkpoints/save-checkpoint";
 import { notify } from "../dialogs";
 import { withStepsIfSlow } from "../edits/step-progress";
 import { localize } from "../localize";
 import { confirm, confirmDone, inform } from "../notifications";
 import type { FeatureHost } from "../panels/frame/context";
+import { hasCheckpoints } from "../panels/pages/changes/checkpoint-offers";
 import { pickMarkedPlaces } from "../panels/pages/changes/place-choices";
 import { listRunPlaces } from "../panels/pages/changes/setting-places";
 import { deleteCheckpoints, formatAmount, openCheckpointStore, pickCheckpoint } from "./checkpoint-list";
 import { EditorRestore } from "./editor-restore";
+import { describeGaps } from "./restore-texts";
 
 /** The program that the window's mark was taken for. */
 export interface LastRun {

@@ -12,8 +12,6 @@ import {
   planAgain,
   planRestore,
 } from "../../observer/edits/checkpoints/plan-restore";
-import { describeOutcome, explainUnplanned } from "../../observer/edits/checkpoints/restore-report";
-import { describeRestore, formatQuestion } from "../../observer/edits/checkpoints/restore-texts";
 import type { CheckpointCall } from "../../observer/edits/checkpoints/save-checkpoint";
 import { nameContainers } from "../../observer/edits/name-containers";
 import { parsePlace } from "../../observer/runs/run-places";
@@ -27,6 +25,8 @@ import { Panels } from "../panels/frame/panels";
 import { settings } from "../settings";
 import type { ShownPlan } from "./plan-overview";
 import { PlanPanel } from "./plan-panel";
+import { describeOutcome, explainUnplanned } from "./restore-report";
+import { describeRestore, formatQuestion } from "./restore-texts";
 
 /** What a command wants of a restore. */
 export interface RestoreRequest extends Pick<ShownPlan, "button" | "warnings"> {

@@ -4,13 +4,14 @@ import { sumCounts } from "../../core/edits/restore-groups";
 import { count, plural, type Text, text, time, verbatim } from "../../core/text";
 import { formatPlaces } from "../../core/wording/place-names";
 import type { PlannedRestore } from "../../observer/edits/checkpoints/plan-restore";
-import { listDifferences, listWarnings, nameGroup } from "../../observer/edits/checkpoints/restore-texts";
+import { listDifferences } from "../../observer/edits/checkpoints/plan-restore";
 import type { Block, Card, Overview } from "../../webview/panel/protocol/overview";
 import type { Sentence } from "../../webview/panel/protocol/sections";
 import type { Heading, Tabs } from "../../webview/shared/heading";
 import type { TableWriter } from "../panels/frame/table-writer";
 import { ROWS_TAB, SUMMARY_TAB } from "../panels/pages/changes/run-context";
 import { formatActions, type PlanGroup, toChoice } from "./plan-table";
+import { listWarnings, nameGroup } from "./restore-texts";
 
 /** A restore that waits for its confirmation. */
 export interface ShownPlan {

@@ -1,7 +1,6 @@
 import { Listeners } from "../../core/collections/listeners";
 import { type LocaleContext, type Text, text } from "../../core/text";
 import type { MonitorState, SubscribeOptions } from "../../features/subscription";
-import { formatQuestion } from "../../observer/edits/checkpoints/restore-texts";
 import type { ExportedRows } from "../../observer/exports/exported-rows";
 import type { Choices } from "../../webview/panel/protocol/messages";
 import type { FrameParts, InitialChoices, PanelKind, PanelSubscription, RowView, Table } from "../panels/frame/kind";
@@ -9,6 +8,7 @@ import { TableWriter } from "../panels/frame/table-writer";
 import { ROWS_TAB } from "../panels/pages/changes/run-context";
 import { buildHeading, buildOverview, buildTabs, type ShownPlan } from "./plan-overview";
 import { buildRows, listGroups, toGroupId } from "./plan-table";
+import { formatQuestion } from "./restore-texts";
 
 export interface PlanPanelHost {
   /** Plans again, and asks for the confirmation. */

@@ -3,11 +3,12 @@ import { RESTORE_ACTIONS, type RestoreAction, type RestoreGroup, sumCounts } fro
 import { matcher } from "../../core/names/matcher";
 import { count, type Text, text, verbatim } from "../../core/text";
 import type { PlannedRestore } from "../../observer/edits/checkpoints/plan-restore";
-import { type LocatedDifference, listDifferences, nameGroup } from "../../observer/edits/checkpoints/restore-texts";
+import { type LocatedDifference, listDifferences } from "../../observer/edits/checkpoints/plan-restore";
 import type { Choices } from "../../webview/panel/protocol/messages";
 import type { Row } from "../../webview/panel/protocol/table";
 import type { Action, Tone } from "../../webview/shared/heading";
 import type { TableWriter } from "../panels/frame/table-writer";
+import { nameGroup } from "./restore-texts";
 
 /** Items that a group shows for each action, until the table is narrowed to it. */
 const FIRST_ITEMS = 4;

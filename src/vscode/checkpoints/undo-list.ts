@@ -4,8 +4,7 @@ import { parseAddress } from "../../core/address";
 import { age, plural, size, type Text, text, verbatim } from "../../core/text";
 import { formatPlaces } from "../../core/wording/place-names";
 import { type Checkpoint, listPlaces } from "../../observer/edits/checkpoints/checkpoint";
-import type { FolderRecord } from "../../observer/edits/undo/folder-record";
-import { openUndo } from "../../observer/edits/undo/saved-copy";
+import { listUndoableEdits, type UndoableEdit } from "../../observer/edits/undo/saved-copy";
 import { MAX_COPY_AGE, type UndoStore } from "../../observer/edits/undo/undo-store";
 import { pickOne } from "../command-kit/command";
 import { escapeMarkup } from "../escape-markup";
@@ -29,7 +28,7 @@ export async function undoAnEdit(
     ({ savedAt, firstCopy }) => firstCopy === undefined && Date.now() - savedAt < MAX_COPY_AGE,
   );
   const items = [
-    ...(await store.list()).flatMap((record) => listEdit(host, record)),
+    ...(await listUndoableEdits(host.services.observer, store)).flatMap((edit) => listEdit(host, edit)),
     ...restores.map((copy) => ({
       ...describe(l10n.t("Restored a checkpoint."), formatPlaces(listPlaces(copy)), copy.savedAt),
       undo: () => restore(copy),
@@ -42,8 +41,8 @@ export async function undoAnEdit(
   )?.undo();
 }
 
-function listEdit({ services: { observer }, editor }: FeatureHost, record: FolderRecord): ListedEdit[] {
-  const { question, result, items, address, editedAt, state } = record.head;
+function listEdit({ editor }: FeatureHost, edit: UndoableEdit): ListedEdit[] {
+  const { question, result, items, address, editedAt, state } = edit.head;
   const at = parseAddress(address);
   if (!at) return [];
   const note = { finished: undefined, unfinished: text("did not finish"), partlyUndone: text("partly undone") }[state];
@@ -54,7 +53,7 @@ function listEdit({ services: { observer }, editor }: FeatureHost, record: Folde
       async undo() {
         // If the profile stays read-only, the refusal still leads to the copy.
         await editor.askToAllow(at);
-        return editor.reviewUndo(at, openUndo(observer, record));
+        return editor.reviewUndo(at, edit.openUndo());
       },
     },
   ];

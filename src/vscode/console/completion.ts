@@ -12,7 +12,7 @@ import {
 } from "vscode";
 import { type Address, containsAddress } from "../../core/address";
 import { shown } from "../../core/bytes";
-import { findUncheckedBan } from "../../observer/edits/console/unchecked-lines";
+import { findUncheckedBan } from "../../observer/edits/console/script";
 import { CONSOLE_LANGUAGE } from "./console-ids";
 import type { Scripts } from "./scripts";
 

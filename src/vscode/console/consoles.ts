@@ -19,8 +19,13 @@ import { type Address, formatAddress } from "../../core/address";
 import type { Connection } from "../../core/contract/system";
 import { text } from "../../core/text";
 import { isCommand, runScript } from "../../observer/edits/console/run-script";
-import { findDatabase, formatTargetLine, type ScriptLine, selectLines } from "../../observer/edits/console/script";
-import { findUncheckedBan } from "../../observer/edits/console/unchecked-lines";
+import {
+  findDatabase,
+  findUncheckedBan,
+  formatTargetLine,
+  type ScriptLine,
+  selectLines,
+} from "../../observer/edits/console/script";
 import { findSystem } from "../../systems/index";
 import { pickConnection } from "../command-kit/command";
 import { ensureEditable } from "../edits/allow-editing";

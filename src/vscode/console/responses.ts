@@ -14,13 +14,13 @@ import {
 } from "vscode";
 import { formatAddress } from "../../core/address";
 import type { ScriptStep } from "../../observer/edits/console/run-script";
-import { joinRuns, type PlacedRun, Transcript } from "../../observer/edits/console/transcript";
 import type { Observer } from "../../observer/observer";
 import { toLinkUri } from "../links/links";
 import { localize } from "../localize";
 import { formatPlace } from "../transfer/questions";
 import { findTabs, SHOW_ENTRIES, toUri } from "../uris";
 import { RESPONSES_LANGUAGE } from "./console-ids";
+import { joinRuns, type PlacedRun, Transcript } from "./transcript";
 
 const SCHEME = "cluster-responses";
 const MAX_RUNS = 20;

@@ -10,7 +10,6 @@ import {
 } from "vscode";
 import { isOwnScope, type Profile } from "../../connections/profile";
 import { SCHEME } from "../../core/address";
-import { canBeSaved, explainReadOnly } from "../../observer/edits/savable";
 import type { Profiles } from "../../observer/profiles";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
@@ -18,6 +17,7 @@ import { StatusItem } from "../status-item";
 import { addressOfUri } from "../uris";
 import type { DocumentCache } from "./document-cache";
 import type { DocumentLanguages } from "./languages";
+import { canBeSaved, explainReadOnly } from "./savable";
 
 const ALLOW = "clusterObserver.allowEditing";
 

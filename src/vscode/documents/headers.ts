@@ -4,7 +4,6 @@ import { BoundedMap } from "../../core/collections/bounded-map";
 import type { Edit } from "../../core/contract/edit";
 import type { Node } from "../../core/contract/system";
 import { TABLE_FORMATS } from "../../decoders/file-kind";
-import { canBeSaved } from "../../observer/edits/savable";
 import type { Sessions } from "../../observer/sessions";
 import { findSystem } from "../../systems/index";
 import { localize, localizeAll } from "../localize";
@@ -12,6 +11,7 @@ import type { NodeRow } from "../tree/rows";
 import { addressOfUri, sourceUri } from "../uris";
 import type { DocumentCache } from "./document-cache";
 import type { Following } from "./following";
+import { canBeSaved } from "./savable";
 
 const MAX_NODES = 500;
 /** Interval at which a time to live counts down, without a request. */

@@ -2,12 +2,12 @@ import { type Disposable, languages, type TextDocument, workspace } from "vscode
 import { SCHEME } from "../../core/address";
 import type { DocumentPart } from "../../core/contract/document";
 import { isJsonValue } from "../../observer/decoding/json-value";
-import { canBeSaved } from "../../observer/edits/savable";
 import { localize } from "../localize";
 import { inform } from "../notifications";
 import { detectLanguage } from "./detect-language";
 import type { DocumentCache } from "./document-cache";
 import { DRAFT_SCHEME, findDraftEdit } from "./draft-uri";
+import { canBeSaved } from "./savable";
 import { changesTextOnSave, OWN_LANGUAGES, SAVE_SETTINGS } from "./save-settings";
 import { AUTO_SAVE } from "./saving";
 

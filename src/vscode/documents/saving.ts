@@ -22,10 +22,10 @@ import { ANY_VERSION } from "../../core/contract/entries";
 import { Failure, hasCode } from "../../core/failure";
 import { text } from "../../core/text";
 import { unformatValue } from "../../observer/decoding/formatted-value";
-import { canBeSaved } from "../../observer/edits/savable";
 import { addressOfUri, isFormatted } from "../uris";
 import type { DocumentCache } from "./document-cache";
 import { isUtf8 } from "./encoding";
+import { canBeSaved } from "./savable";
 
 /** Asks for confirmation and writes. Resolves with false if it was not confirmed; rejects with a `Failure`. */
 type Write = (address: Address, content: Uint8Array, loaded: Uint8Array) => Promise<boolean>;

@@ -1,9 +1,9 @@
 import { l10n } from "vscode";
 import { type Address, formatAddress } from "../../core/address";
 import type { Answers, Edit, EditInput, EditSource } from "../../core/contract/edit";
-import { type Answer, askAll, askInList } from "../../observer/edits/ask";
 import { RecentCache } from "../../systems/kit/recent-cache";
 import type { Services } from "../services";
+import { type Answer, askAll, askInList } from "./ask-inputs";
 import { formatTitle } from "./edit-action";
 import { withInputList } from "./input-list";
 import { offerWait } from "./offer-wait";

@@ -16,8 +16,13 @@ import { CREATE_TOPIC, findMissingTopic } from "../../core/edits/missing-topic";
 import { hasCode, isFailure } from "../../core/failure";
 import { inEnglish, type Text, text } from "../../core/text";
 import { applyEdit, type EditSteps } from "../../observer/edits/apply-edit";
-import { hasTrouble, isAllDone, mayHaveChanged } from "../../observer/edits/outcome";
-import { createFormPlanner, type LongTask, type Planner, requireEditable } from "../../observer/edits/plan-edit";
+import {
+  createFormPlanner,
+  type LongTask,
+  mayHaveChanged,
+  type Planner,
+  requireEditable,
+} from "../../observer/edits/plan-edit";
 import { findSystem } from "../../systems/index";
 import { localize } from "../localize";
 import { type Action, offerWith, report } from "../notifications";
@@ -30,6 +35,7 @@ import { type EditAction, formatTitle, isSending } from "./edit-action";
 import { EditForms, type FormRequest } from "./edit-forms";
 import { asFirstStep } from "./first-step";
 import { offerWait } from "./offer-wait";
+import { hasTrouble, isAllDone } from "./outcome";
 import type { PlanQuestions } from "./plan-questions";
 import { reportOutcome } from "./report-outcome";
 import type { Reports } from "./reports";

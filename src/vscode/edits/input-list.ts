@@ -2,9 +2,9 @@ import { l10n, type QuickPickItem, QuickPickItemKind, window } from "vscode";
 import { shown } from "../../core/bytes";
 import type { Answers, EditInput } from "../../core/contract/edit";
 import { size } from "../../core/text";
-import type { Asker, ListAsker } from "../../observer/edits/ask";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
+import type { Asker, ListAsker } from "./ask-inputs";
 
 /**
  * Adds the list of a form's inputs to an asker.

@@ -1,10 +1,10 @@
 import type { LogOutputChannel } from "vscode";
 import type { EditOutcome } from "../../core/contract/edit";
-import { formatReport, summarizeOutcome } from "../../observer/edits/outcome";
 import { notify } from "../dialogs";
 import { localize } from "../localize";
 import { type Action, report, toLinkAction } from "../notifications";
 import { type EditAction, formatTitle } from "./edit-action";
+import { formatReport, summarizeOutcome } from "./outcome";
 import type { Reports } from "./reports";
 
 /** Reports an outcome, and runs the action that the user chooses. Never rejects. */

@@ -7,12 +7,12 @@ import { Failure } from "../../core/failure";
 import { isValidJson } from "../../core/json/json-layout";
 import { size, text, verbatim } from "../../core/text";
 import { unformatValue } from "../../observer/decoding/formatted-value";
-import { type Answer, type Asker, type Step, validateInput } from "../../observer/edits/ask";
 import type { DocumentCache } from "../documents/document-cache";
 import { escapeMarkup } from "../escape-markup";
 import { formatFile, suggestFile, toDiskPath } from "../file-locations";
 import { localize } from "../localize";
 import { DECODED_SCHEME, isFormatted } from "../uris";
+import { type Answer, type Asker, type Step, validateInput } from "./ask-inputs";
 import { REPORT_SCHEME } from "./reports";
 
 type AnswerItem = QuickPickItem & { answer: () => Promise<Answer | undefined> };

@@ -7,7 +7,7 @@ import { applyRestore } from "../../../src/observer/edits/checkpoints/apply-rest
 import { CheckpointStore } from "../../../src/observer/edits/checkpoints/checkpoint-store";
 import { planRestore } from "../../../src/observer/edits/checkpoints/plan-restore";
 import { saveCheckpoint } from "../../../src/observer/edits/checkpoints/save-checkpoint";
-import { exportToFile } from "../../../src/observer/edits/transfer/export-file";
+import { exportToFile } from "../../../src/observer/edits/transfer/export-items";
 import { createPlainObserver, TEXT_ADDRESSES } from "../../../src/observer/plain-host";
 import type { ServerTask } from "./task";
 

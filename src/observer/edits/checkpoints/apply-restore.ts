@@ -5,6 +5,7 @@
 // 4. It reads the servers once more, and names what still differs.
 import type { EditOutcome, RestorePlan } from "../../../core/contract/edit";
 import type { RestoreWarning } from "../../../core/contract/restore";
+import { describeRemaining, formatAmount } from "../../../core/edits/difference-words";
 import { joinOutcomes, NO_OUTCOME } from "../../../core/edits/edit-plan";
 import type { Difference, Differences } from "../../../core/edits/restore-groups";
 import { asFailure, Failure, formatReason } from "../../../core/failure";
@@ -13,8 +14,7 @@ import { formatPlaces } from "../../../core/wording/place-names";
 import { type Checkpoint, type CheckpointPart, refuseProduction } from "./checkpoint";
 import { getPartFile } from "./checkpoint-store";
 import { type ComparedPart, type CompareOptions, comparePart, exportCurrent, planPart } from "./compare-part";
-import { assertWritable, type PlannedRestore } from "./plan-restore";
-import { describeRemaining, formatAmount, listDifferences } from "./restore-texts";
+import { assertWritable, listDifferences, type PlannedRestore } from "./plan-restore";
 import type { CheckpointCall } from "./save-checkpoint";
 
 export interface RestoreOutcome extends EditOutcome {

@@ -137,3 +137,6 @@ export function refuseProduction({ profiles }: Observer, places: readonly Addres
     why: text("A restore would revert everybody's writes."),
   });
 }
+
+export const noCheckpoints = (): Failure =>
+  new Failure({ code: "unsupported", what: text("Only Redis, Kafka, MongoDB and HDFS have checkpoints.") });

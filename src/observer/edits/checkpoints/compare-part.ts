@@ -8,8 +8,8 @@ import { text } from "../../../core/text";
 import { guardApply, requireEditable } from "../plan-edit";
 import { openImportFile } from "../transfer/import-file";
 import type { CheckpointPart } from "./checkpoint";
+import { noCheckpoints } from "./checkpoint";
 import { getPartFile } from "./checkpoint-store";
-import { noCheckpoints } from "./offers";
 import { type CheckpointCall, exportPart, findRestoreSource } from "./save-checkpoint";
 
 /** One connection's share of a restore. */

@@ -1,6 +1,7 @@
 // A restore compares the servers with the checkpoint three times: for the confirmation (here), for the writes, and to
 // check the result (both in `apply-restore.ts`).
 import { type Address, findCommonPlace } from "../../../core/address";
+import type { Difference } from "../../../core/edits/restore-groups";
 import { RestoreGroups } from "../../../core/edits/restore-groups";
 import { Failure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
@@ -127,4 +128,21 @@ function doubtServer({ places, identity: saved, mapping }: CheckpointPart, now: 
     "The server of {0} has another identity than at the checkpoint. It was restarted or replaced, or a tunnel now leads to another server.",
     name,
   );
+}
+
+/** A difference with the database or connection that it is in, such as `redis db0`. */
+export interface LocatedDifference extends Difference {
+  readonly place: string;
+  /** True if the checkpoint covers the whole connection, so the user may not expect a change in this database. */
+  readonly isAnywhere: boolean;
+}
+
+export function listDifferences({ parts }: PlannedRestore): readonly LocatedDifference[] {
+  const hasProfiles = new Set(parts.map(({ part }) => part.places[0].profile)).size > 1;
+  return parts.flatMap(({ part, differences }) => {
+    const { profile, connection } = part.places[0];
+    const owner = hasProfiles ? `${profile} › ${connection}` : connection;
+    const isAnywhere = part.places.some(({ path }) => path.length === 0);
+    return differences.all.map((one) => ({ ...one, isAnywhere, place: `${owner} ${one.group.database}`.trimEnd() }));
+  });
 }

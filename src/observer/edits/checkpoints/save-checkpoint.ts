@@ -6,8 +6,7 @@ import { Failure, formatReason, hasCode, orFailure } from "../../../core/failure
 import { inEnglish, type Text, text } from "../../../core/text";
 import { withoutNested } from "../../changes/marked-places";
 import type { Observer } from "../../observer";
-import { exportToFile } from "../transfer/export-file";
-import { findTrace } from "../transfer/export-items";
+import { exportToFile, findTrace } from "../transfer/export-items";
 import {
   type Checkpoint,
   type CheckpointContent,
@@ -16,10 +15,10 @@ import {
   hasSameServer,
   isCovered,
   listPlaces,
+  noCheckpoints,
   refuseProduction,
 } from "./checkpoint";
 import { type CheckpointStore, getPartFile } from "./checkpoint-store";
-import { noCheckpoints } from "./offers";
 
 /** The context of one call that saves or restores a checkpoint. */
 export interface CheckpointCall {

@@ -9,7 +9,7 @@ import type { Observer } from "../../observer";
 import { guardPlan, type LongTask, requireEditable } from "../plan-edit";
 import { groupLines, type LineGroup } from "./group-lines";
 import type { ScriptLine } from "./script";
-import { findUncheckedBan } from "./unchecked-lines";
+import { findUncheckedBan } from "./script";
 
 /** The total length of the responses, in characters, after which a run reads no more. */
 const MAX_RESPONSE_LENGTH = 8_000_000;

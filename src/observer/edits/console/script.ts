@@ -5,7 +5,6 @@ import type { InputProblem } from "../../../core/contract/edit";
 import { joinSentences, type Text, text } from "../../../core/text";
 import { findSystem } from "../../../systems/index";
 import type { Observer } from "../../observer";
-import { findUncheckedBan } from "./unchecked-lines";
 
 const TARGET = /^\s*#\s*target\s*:/i;
 const NO_TARGET = text("This line has no target. Run “Redis: Select Console Target…”.");
@@ -111,4 +110,13 @@ export function findDatabase(sessions: Connections, address: Address): Address |
   // “Go to Key…” puts a bare name into the default database.
   const inner = address.path.length ? address : system.goTo[0]?.parse("key", top, connection?.values);
   return inner && "path" in inner ? { ...top, path: inner.path.slice(0, 1) } : top;
+}
+
+/** Returns why scripts and other unchecked commands may not run at a target, or undefined if they may. */
+export function findUncheckedBan({ profiles }: Pick<Observer, "profiles">, target: Address): Text | undefined {
+  const profile = profiles.byId(target.profile);
+  if (profile?.production) return text("Scripts and unknown commands never run in a production profile.");
+  return profile?.access === "edit"
+    ? undefined
+    : text("Scripts and unknown commands need a profile that allows edits.");
 }

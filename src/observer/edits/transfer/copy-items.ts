@@ -5,8 +5,8 @@ import type { ImportInput, ImportOptions } from "../../../core/contract/transfer
 import { text } from "../../../core/text";
 import type { Observer } from "../../observer";
 import { type LongTask, type Planner, requireEditable } from "../plan-edit";
-import { exportToFile } from "./export-file";
 import type { Selection } from "./export-items";
+import { exportToFile } from "./export-items";
 import { openImportFile } from "./import-file";
 import { planImport } from "./plan-import";
 import { withTemporaryFolder } from "./temporary-folder";

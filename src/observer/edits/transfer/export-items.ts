@@ -5,11 +5,12 @@ import type { SearchHit, SearchRequest } from "../../../core/contract/search";
 import type { ExportPage, ExportRequest, ExportSummary } from "../../../core/contract/transfer";
 import { addCoverage, coverageOf, gapText, mergeGaps } from "../../../core/coverage";
 import { throwIfAborted } from "../../../core/deadline";
-import { Failure } from "../../../core/failure";
+import { errorMessage, Failure } from "../../../core/failure";
 import { JsonWriter } from "../../../core/json/json-writer";
-import { inEnglish, plural, type Text, text } from "../../../core/text";
+import { inEnglish, plural, type Text, text, verbatim } from "../../../core/text";
 import type { Observer } from "../../observer";
 import { buildHeader, buildTrailer, STOPPED_TRAILER } from "./envelope";
+import { writePrivateFile } from "./private-file";
 
 /** The items to export, which all belong to one connection. */
 export interface Selection extends ExportRequest {
@@ -56,6 +57,24 @@ export async function exportItems(
   }
   const system = observer.connection(places[0])?.system ?? "";
   return writeExport({ system, isCheckpoint }, readPages(), output, signal);
+}
+
+/** Exports to a file that only the user can read. An existing file is replaced only by an export that has reached its end. */
+export async function exportToFile(
+  observer: Observer,
+  selection: Selection,
+  path: string,
+  progress: ExportOutput["progress"],
+  signal: AbortSignal,
+): Promise<Coverage> {
+  const unwritable = (error: unknown): never => {
+    throw new Failure({
+      code: "unavailable",
+      what: text("Could not write {0}.", path),
+      why: verbatim(errorMessage(error)),
+    });
+  };
+  return writePrivateFile(path, (write) => exportItems(observer, selection, { write, progress }, signal), unwritable);
 }
 
 /** Writes pages between the first and the last line of an export. */

@@ -1,6 +1,7 @@
 import type { Address } from "../../../core/address";
 import type { EditPlan } from "../../../core/contract/edit";
 import type { ImportFormat, ImportInput, ImportOptions } from "../../../core/contract/transfer";
+import { FORMAT_TITLES, listImportFormats } from "../../../core/edits/import-formats";
 import { Failure } from "../../../core/failure";
 import { advise, type Text, text } from "../../../core/text";
 import { invalid } from "../../../systems/kit/edits";
@@ -8,7 +9,6 @@ import { BadLine } from "../../../systems/kit/transfer/lines";
 import type { Observer } from "../../observer";
 import { planEdit } from "../plan-edit";
 import { explainLine } from "./explain-line";
-import { FORMAT_TITLES, listImportFormats } from "./import-formats";
 
 /** Checks an input, and plans to write it. Nothing changes until the plan is applied. */
 export function planImport(

@@ -9,9 +9,9 @@ import { errorMessage, isFailure } from "../../../core/failure";
 import { size, type Text, text, verbatim } from "../../../core/text";
 import { tryParse } from "../../../systems/kit/transfer/lines";
 import { damagedCopy } from "../../../systems/kit/undo";
-import { writePrivateFile } from "../transfer/export-file";
 import { writeExport } from "../transfer/export-items";
 import { openImportFile } from "../transfer/import-file";
+import { writePrivateFile } from "../transfer/private-file";
 import { type EditHead, type EditRecord, headSchema, isSameAddress } from "./edit-record";
 
 const HEAD_FILE = "edit.json";

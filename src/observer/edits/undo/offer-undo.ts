@@ -8,7 +8,8 @@ import { CopyFailure, noUndo } from "../../../core/edits/undo";
 import { isFailure } from "../../../core/failure";
 import { joinSentences, plural, type RenderText, type Text, text } from "../../../core/text";
 import type { Observer } from "../../observer";
-import { mayHaveChanged } from "../outcome";
+import type { OfferedEdit } from "../plan-edit";
+import { mayHaveChanged } from "../plan-edit";
 import { type EditHead, type EditRecord, MemoryRecord } from "./edit-record";
 import { describeLimit, FolderRecord } from "./folder-record";
 import { readRoute } from "./plan-undo";
@@ -20,13 +21,6 @@ export interface UndoHost {
   readonly store: UndoStore;
   /** Renders the sentences in the list of edits. */
   readonly say: RenderText;
-}
-
-/** The plans among which the user chooses. Their `apply` takes care of the copy. */
-export interface OfferedEdit {
-  readonly plan: EditPlan;
-  /** The same edit with a copy of its values. Only a production profile offers this choice. */
-  readonly withUndo?: EditPlan;
 }
 
 /**

@@ -6,12 +6,23 @@ import { text } from "../../../core/text";
 import { findSystem } from "../../../systems/index";
 import type { Observer } from "../../observer";
 import { planEdit } from "../plan-edit";
-import type { EditRecord } from "./edit-record";
+import type { EditHead, EditRecord } from "./edit-record";
 import { leadsToSameServer, OTHER_IDENTITY, otherConnection, planUndo, readRecord } from "./plan-undo";
+import type { UndoStore } from "./undo-store";
 
 /** The undo of an edit, with its copy. */
 export const openUndo = (observer: Observer, record: EditRecord): Required<Pick<PlanUndo, "copy">> & PlanUndo =>
   Object.assign((signal: AbortSignal) => planUndo(observer, record, signal), { copy: openCopy(observer, record) });
+
+/** An earlier edit whose copy is on disk. */
+export interface UndoableEdit {
+  readonly head: EditHead;
+  openUndo(): ReturnType<typeof openUndo>;
+}
+
+/** Lists this workspace's edits of the last day, the newest first. */
+export const listUndoableEdits = async (observer: Observer, store: UndoStore): Promise<readonly UndoableEdit[]> =>
+  (await store.list()).map((record) => ({ head: record.head, openUndo: () => openUndo(observer, record) }));
 
 function openCopy(observer: Observer, record: EditRecord): SavedCopy {
   const openSource = async (at: Address, signal: AbortSignal) =>

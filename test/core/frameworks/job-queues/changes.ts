@@ -6,7 +6,7 @@ import type { JobAction, JobChange, JobState } from "../../../../src/core/contra
 import type { Session } from "../../../../src/core/contract/system";
 import { JOB_LIBRARIES } from "../../../../src/core/frameworks/job-queues/libraries";
 import { toJobQueue } from "../../../../src/core/frameworks/job-queues/queue-ids";
-import { formatReport } from "../../../../src/observer/edits/outcome";
+import { formatReport } from "../../../../src/vscode/edits/outcome";
 import { NEVER, say } from "../../../support/session";
 import { getRecordingPath, type RecordedKey } from "./replay";
 

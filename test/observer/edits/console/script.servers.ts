@@ -10,9 +10,9 @@ import { hasOwnWarning } from "../../../../src/core/edits/routine";
 import { inEnglish } from "../../../../src/core/text";
 import { runScript } from "../../../../src/observer/edits/console/run-script";
 import { parseScript, selectLines } from "../../../../src/observer/edits/console/script";
-import { joinRuns, Transcript } from "../../../../src/observer/edits/console/transcript";
 import { createObserver, type Observer } from "../../../../src/observer/observer";
 import { redis } from "../../../../src/systems/redis/system";
+import { joinRuns, Transcript } from "../../../../src/vscode/console/transcript";
 import { type OwnServer, ownServer, writer } from "../../../systems/redis/own-server";
 import { testHost } from "../../test-host";
 

@@ -5,7 +5,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { servers } from "../../../../dev/servers/shared";
 import { dfsOf } from "../../../../dev/servers/toolbox/toolbox";
-import { canBeSaved, explainReadOnly } from "../../../../src/observer/edits/savable";
+import { canBeSaved, explainReadOnly } from "../../../../src/vscode/documents/savable";
 import { planned } from "../../../support/editor";
 import { NEVER, say } from "../../../support/session";
 import { applyUndoOf, applyWithCopy, planUndoOf } from "../../../support/undo";

@@ -12,12 +12,15 @@ import { inEnglish } from "../../../../src/core/text";
 import type { RestoreOutcome } from "../../../../src/observer/edits/checkpoints/apply-restore";
 import type { Checkpoint } from "../../../../src/observer/edits/checkpoints/checkpoint";
 import { getPartFile } from "../../../../src/observer/edits/checkpoints/checkpoint-store";
-import { type DoubtedServer, planAgain } from "../../../../src/observer/edits/checkpoints/plan-restore";
-import { describeOutcome } from "../../../../src/observer/edits/checkpoints/restore-report";
-import { listDifferences } from "../../../../src/observer/edits/checkpoints/restore-texts";
+import {
+  type DoubtedServer,
+  listDifferences,
+  planAgain,
+} from "../../../../src/observer/edits/checkpoints/plan-restore";
 import { findCheckpoint } from "../../../../src/observer/edits/checkpoints/save-checkpoint";
-import { formatSummary } from "../../../../src/observer/edits/outcome";
 import { namespaceAt } from "../../../../src/systems/kit/names/name-address";
+import { describeOutcome } from "../../../../src/vscode/checkpoints/restore-report";
+import { formatSummary } from "../../../../src/vscode/edits/outcome";
 import { Checkpoints, confirmationOf, itemsOf, leaveOut, warningsOf } from "../../../support/checkpoints";
 import { CutProxy } from "../../../support/cut-proxy";
 import { told } from "../../../support/editor";

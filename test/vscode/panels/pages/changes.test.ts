@@ -9,9 +9,9 @@ import type { FileChange, FileText } from "../../../../src/features/changes/file
 import type { Finding } from "../../../../src/features/changes/finding";
 import type { JudgedReport } from "../../../../src/features/changes/judge";
 import type { MarkState } from "../../../../src/features/changes/runs/current-mark";
-import { hasCheckpoints } from "../../../../src/observer/edits/checkpoints/offers";
 import { systems } from "../../../../src/systems/index";
 import { ChangesPanel } from "../../../../src/vscode/panels/pages/changes/changes-panel";
+import { hasCheckpoints } from "../../../../src/vscode/panels/pages/changes/checkpoint-offers";
 import { ROWS_TAB, type RunContext, type ShownState } from "../../../../src/vscode/panels/pages/changes/run-context";
 import { cellText } from "../../../../src/webview/panel/lines";
 import type { Choices } from "../../../../src/webview/panel/protocol/messages";

@@ -2,13 +2,13 @@
 import { l10n, type QuickPickItem, window } from "vscode";
 import { type Address, connectionAddress } from "../../../../core/address";
 import { text } from "../../../../core/text";
-import { hasCheckpoints } from "../../../../observer/edits/checkpoints/offers";
 import type { Observer } from "../../../../observer/observer";
 import { formatPlaceEntry } from "../../../../observer/runs/run-places";
 import { pickConnection } from "../../../command-kit/command";
 import { askInConnection } from "../../../command-kit/go-to";
 import { escapeMarkup } from "../../../escape-markup";
 import { EXCLUDED_PLACES, saveProjectSetting, settings } from "../../../settings";
+import { hasCheckpoints } from "./checkpoint-offers";
 
 /** Asks which places to mark or save. Runs and checkpoints never use a production profile. */
 export async function pickMarkedPlaces(

@@ -12,12 +12,12 @@ import {
   readLastResult,
   toLastResult,
 } from "../../../../features/changes/runs/last-result";
-import { canSaveCheckpoint } from "../../../../observer/edits/checkpoints/offers";
 import { findSystem } from "../../../../systems/index";
 import { localize } from "../../../localize";
 import { report } from "../../../notifications";
 import { settings } from "../../../settings";
 import type { FeatureHost } from "../../frame/context";
+import { canSaveCheckpoint } from "./checkpoint-offers";
 import type { RunContext } from "./run-context";
 
 /** What outlasts a comparison: its result for after a reload, and which places keep changing without a run. */

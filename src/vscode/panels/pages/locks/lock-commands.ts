@@ -3,7 +3,6 @@ import { type Address, connectionAddress, formatAddress } from "../../../../core
 import { locks as feature } from "../../../../features/features";
 import { holderText, listHolders, lockName } from "../../../../features/locks/labels";
 import type { LockStatus } from "../../../../features/locks/snapshot";
-import type { LockChanges } from "../../../../observer/edits/lock-changes";
 import type { LockEditId } from "../../../../observer/edits/lock-edits";
 import type { LockService } from "../../../../observer/monitors/lock-service";
 import type { Profiles } from "../../../../observer/profiles";
@@ -14,6 +13,7 @@ import { localize } from "../../../localize";
 import { addressOfRow, type Row } from "../../../tree/rows";
 import type { FeatureContext } from "../../frame/context";
 import type { Panels } from "../../frame/panels";
+import type { LockChanges } from "./lock-changes";
 import { type LockPage, RECORDING_TAB } from "./lock-page";
 import { stateWord } from "./lock-rows";
 

@@ -1,8 +1,8 @@
 import type { Address } from "../../../../../core/address";
 import type { Edit } from "../../../../../core/contract/edit";
 import { plural } from "../../../../../core/text";
-import { askAll } from "../../../../../observer/edits/ask";
 import { ask } from "../../../../dialogs";
+import { askAll } from "../../../../edits/ask-inputs";
 import { formatTitle } from "../../../../edits/edit-action";
 import { WindowAsker } from "../../../../edits/window-asker";
 import { localize } from "../../../../localize";

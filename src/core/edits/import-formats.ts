@@ -1,5 +1,5 @@
-import type { ImportFormat } from "../../../core/contract/transfer";
-import { type Text, text } from "../../../core/text";
+import type { ImportFormat } from "../contract/transfer";
+import { type Text, text } from "../text";
 
 /** The titles of the formats. Each completes the sentence "The file is read as …". */
 export const FORMAT_TITLES: Readonly<Record<ImportFormat, Text>> = {

@@ -1,9 +1,9 @@
 // What the user reads after a restore: its outcome, the cause, and what is not restored. The counts are details.
-import { Failure, formatReason, isFailure, paragraph } from "../../../core/failure";
-import { count, type RenderText, type Text, text, verbatim } from "../../../core/text";
-import type { MessageLayout } from "../../../core/wording/message-layout";
-import { type OutcomeSummary, summarizeOutcome } from "../outcome";
-import type { RestoreOutcome } from "./apply-restore";
+import { Failure, formatReason, isFailure, paragraph } from "../../core/failure";
+import { count, type RenderText, type Text, text, verbatim } from "../../core/text";
+import type { MessageLayout } from "../../core/wording/message-layout";
+import type { RestoreOutcome } from "../../observer/edits/checkpoints/apply-restore";
+import { type OutcomeSummary, summarizeOutcome } from "../edits/outcome";
 
 /**
  * The most problems that the details list. They are a dialog, which cannot hold a failure for each of a thousand files.

@@ -1,10 +1,10 @@
-import type { Address } from "../../core/address";
-import { BoundedMap } from "../../core/collections/bounded-map";
-import { Listeners } from "../../core/collections/listeners";
-import type { Edit, EditSource } from "../../core/contract/edit";
-import type { LockStatus } from "../../features/locks/snapshot";
-import { type LockService, lockKey } from "../monitors/lock-service";
-import { createLockEdit, type LockChange, type LockEditId } from "./lock-edits";
+import type { Address } from "../../../../core/address";
+import { BoundedMap } from "../../../../core/collections/bounded-map";
+import { Listeners } from "../../../../core/collections/listeners";
+import type { Edit, EditSource } from "../../../../core/contract/edit";
+import type { LockStatus } from "../../../../features/locks/snapshot";
+import { createLockEdit, type LockChange, type LockEditId } from "../../../../observer/edits/lock-edits";
+import { type LockService, lockKey } from "../../../../observer/monitors/lock-service";
 
 /** The number of locks whose last change is kept. */
 const MAX_CHANGES = 100;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Failure } from "../../../src/core/failure";
 import { english, render, type Text, text } from "../../../src/core/text";
-import { formatReport, formatSummary, summarizeOutcome } from "../../../src/observer/edits/outcome";
+import { formatReport, formatSummary, summarizeOutcome } from "../../../src/vscode/edits/outcome";
 
 const words = (part: Text): string => render(part, english());
 const failure = (name: string) =>

@@ -1,25 +1,17 @@
-import { clip } from "../../../core/bytes";
-import type { RestoreWarning } from "../../../core/contract/restore";
-import { toWarnings } from "../../../core/edits/edit-plan";
-import { type Difference, type RestoreAction, type RestoreGroup, sumCounts } from "../../../core/edits/restore-groups";
-import { count, joinSentences, joinWithComma, type Text, text, time, verbatim } from "../../../core/text";
-import { formatPlaces } from "../../../core/wording/place-names";
-import { quantity } from "../../../core/wording/quantity";
-import type { Checkpoint, CheckpointContent } from "./checkpoint";
-import type { PlannedRestore } from "./plan-restore";
+import { clip } from "../../core/bytes";
+import type { RestoreWarning } from "../../core/contract/restore";
+import { abbreviate, formatAmount, MAX_NAME_LENGTH, MAX_NAMES, nameItems } from "../../core/edits/difference-words";
+import { toWarnings } from "../../core/edits/edit-plan";
+import { type Difference, type RestoreAction, type RestoreGroup, sumCounts } from "../../core/edits/restore-groups";
+import { count, joinSentences, type Text, text, time, verbatim } from "../../core/text";
+import { formatPlaces } from "../../core/wording/place-names";
+import type { Checkpoint, CheckpointContent } from "../../observer/edits/checkpoints/checkpoint";
+import type { PlannedRestore } from "../../observer/edits/checkpoints/plan-restore";
+import { type LocatedDifference, listDifferences } from "../../observer/edits/checkpoints/plan-restore";
 
 /** The most lines that a confirmation has below its question. The whole plan opens as a table. */
 const MAX_LINES = 7;
-/** The most names that one sentence lists, and the most characters of each. */
-const [MAX_NAMES, MAX_NAME_LENGTH] = [3, 40];
 const LEVELS: readonly RestoreWarning["level"][] = ["loss", "warning", "note"];
-
-/** A difference with the database or connection that it is in, such as `redis db0`. */
-export interface LocatedDifference extends Difference {
-  readonly place: string;
-  /** True if the checkpoint covers the whole connection, so the user may not expect a change in this database. */
-  readonly isAnywhere: boolean;
-}
 
 /** Says what a checkpoint lacks, and what follows from that. */
 export const describeGaps = ({ parts, omitted }: CheckpointContent): readonly Text[] => [
@@ -37,16 +29,6 @@ export const describeGaps = ({ parts, omitted }: CheckpointContent): readonly Te
 
 export const formatQuestion = ({ isUndo, savedAt }: Checkpoint): Text =>
   isUndo ? text("Undo the restore of {0}?", time(savedAt)) : text("Restore the checkpoint of {0}?", time(savedAt));
-
-export function listDifferences({ parts }: PlannedRestore): readonly LocatedDifference[] {
-  const hasProfiles = new Set(parts.map(({ part }) => part.places[0].profile)).size > 1;
-  return parts.flatMap(({ part, differences }) => {
-    const { profile, connection } = part.places[0];
-    const owner = hasProfiles ? `${profile} › ${connection}` : connection;
-    const isAnywhere = part.places.some(({ path }) => path.length === 0);
-    return differences.all.map((one) => ({ ...one, isAnywhere, place: `${owner} ${one.group.database}`.trimEnd() }));
-  });
-}
 
 /**
  * Lists the warnings of a restore, the most serious first.
@@ -119,21 +101,6 @@ function describeEffects(all: readonly LocatedDifference[]): readonly Text[] {
   ];
 }
 
-/** Says what still differs after the writes. */
-export function describeRemaining(places: string, remaining: readonly Difference[]): Text {
-  const [names, total] = [nameItems(remaining), sumCounts(remaining)];
-  return text("Still different in {0}: {1} ({2}).", places, formatAmount(remaining), abbreviate(names, total));
-}
-
-const nameItems = (differences: readonly Difference[]): Text[] =>
-  differences.flatMap(({ items }) => items).map(({ name }) => verbatim(clip(name, MAX_NAME_LENGTH)));
-
-/** Formats the number of items of each kind, such as `3 keys, 1 document`. */
-export const formatAmount = (differences: readonly Difference[]): Text =>
-  [...Map.groupBy(differences, ({ noun }) => noun)]
-    .map(([noun, own]) => quantity(sumCounts(own), noun))
-    .reduce(joinWithComma);
-
 export const nameGroup = ({ name }: RestoreGroup): Text => (name ? verbatim(name) : text("other names"));
 
 /**
@@ -177,9 +144,3 @@ function formatReplaced(differences: readonly LocatedDifference[]): Text {
 
 const sortBySize = <K, D extends Difference>(groups: ReadonlyMap<K, D[]>): [K, D[]][] =>
   [...groups].sort(([, one], [, other]) => sumCounts(other) - sumCounts(one));
-
-function abbreviate(names: readonly Text[], total = names.length, max = MAX_NAMES): Text {
-  const shown = names.slice(0, max);
-  const rest = total - shown.length;
-  return rest ? text("{0} and {1} more", shown.reduce(joinWithComma), count(rest)) : shown.reduce(joinWithComma);
-}

@@ -16,9 +16,6 @@ export const isAllDone = ({ failed, left }: EditOutcome): boolean => failed.leng
 /** Whether the user must be told about an outcome, even where a page shows the success. */
 export const hasTrouble = (outcome: EditOutcome): boolean => !isAllDone(outcome) || Boolean(outcome.warnings?.length);
 
-export const mayHaveChanged = ({ done, failed }: EditOutcome): boolean =>
-  done.length > 0 || failed.some(({ unconfirmed }) => unconfirmed);
-
 export interface OutcomeSummary {
   readonly severity: "info" | "warning" | "error";
   readonly lines: readonly Text[];

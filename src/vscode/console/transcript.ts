@@ -1,10 +1,10 @@
-import { type Address, shownPath } from "../../../core/address";
-import { clip, shown } from "../../../core/bytes";
-import type { ConsoleResponse } from "../../../core/contract/console";
-import { gapText } from "../../../core/coverage";
-import { paragraph } from "../../../core/failure";
-import { type RenderText, text } from "../../../core/text";
-import type { ScriptStep, StepResult } from "./run-script";
+import { type Address, shownPath } from "../../core/address";
+import { clip, shown } from "../../core/bytes";
+import type { ConsoleResponse } from "../../core/contract/console";
+import { gapText } from "../../core/coverage";
+import { paragraph } from "../../core/failure";
+import { type RenderText, text } from "../../core/text";
+import type { ScriptStep, StepResult } from "../../observer/edits/console/run-script";
 
 /** The most lines or keys of a step that the transcript repeats, and the most characters of each. */
 const MAX_REPEATED = 10;

@@ -1,10 +1,9 @@
 // Where a checkpoint can exist, so that the editor offers one only there. Nothing here asks a server.
-import type { Address } from "../../../core/address";
-import type { Connection } from "../../../core/contract/system";
-import { Failure } from "../../../core/failure";
-import { type Text, text } from "../../../core/text";
-import { findSystem } from "../../../systems/index";
-import type { Observer } from "../../observer";
+import type { Address } from "../../../../core/address";
+import type { Connection } from "../../../../core/contract/system";
+import { type Text, text } from "../../../../core/text";
+import type { Observer } from "../../../../observer/observer";
+import { findSystem } from "../../../../systems/index";
 
 export const hasCheckpoints = ({ system }: Pick<Connection, "system">): boolean =>
   findSystem(system)?.hasCheckpoints === true;
@@ -25,6 +24,3 @@ export function promiseCheckpoint(connections: readonly Pick<Connection, "system
       )
     : text("It also saves a checkpoint for “Restore and Run Again”.");
 }
-
-export const noCheckpoints = (): Failure =>
-  new Failure({ code: "unsupported", what: text("Only Redis, Kafka, MongoDB and HDFS have checkpoints.") });

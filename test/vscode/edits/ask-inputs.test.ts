@@ -9,7 +9,7 @@ import {
   type ListAsker,
   type Step,
   validateInput,
-} from "../../../src/observer/edits/ask";
+} from "../../../src/vscode/edits/ask-inputs";
 
 const input = (name: string, more: Partial<EditInput> = {}): EditInput => ({
   name,

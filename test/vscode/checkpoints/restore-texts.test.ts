@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { child, root } from "../../../../src/core/address";
-import { countBy } from "../../../../src/core/collections/group-by";
-import type { RestoreWarning } from "../../../../src/core/contract/restore";
-import type { ImportInput } from "../../../../src/core/contract/transfer";
-import { Differences, RESTORE_ACTIONS, RestoreGroups, sumCounts } from "../../../../src/core/edits/restore-groups";
-import { verbatim } from "../../../../src/core/text";
-import type { Checkpoint } from "../../../../src/observer/edits/checkpoints/checkpoint";
-import type { PlannedRestore } from "../../../../src/observer/edits/checkpoints/plan-restore";
-import { confirmationOf } from "../../../support/checkpoints";
+import { child, root } from "../../../src/core/address";
+import { countBy } from "../../../src/core/collections/group-by";
+import type { RestoreWarning } from "../../../src/core/contract/restore";
+import type { ImportInput } from "../../../src/core/contract/transfer";
+import { Differences, RESTORE_ACTIONS, RestoreGroups, sumCounts } from "../../../src/core/edits/restore-groups";
+import { verbatim } from "../../../src/core/text";
+import type { Checkpoint } from "../../../src/observer/edits/checkpoints/checkpoint";
+import type { PlannedRestore } from "../../../src/observer/edits/checkpoints/plan-restore";
+import { confirmationOf } from "../../support/checkpoints";
 
 const REDIS = root("p", "redis");
 

@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import { root } from "../../../../src/core/address";
 import { inEnglish } from "../../../../src/core/text";
-import { canSaveCheckpoint, noCheckpoints, promiseCheckpoint } from "../../../../src/observer/edits/checkpoints/offers";
+import { noCheckpoints } from "../../../../src/observer/edits/checkpoints/checkpoint";
 import { createPlainObserver } from "../../../../src/observer/plain-host";
 import { systems } from "../../../../src/systems/index";
+import { canSaveCheckpoint, promiseCheckpoint } from "../../../../src/vscode/panels/pages/changes/checkpoint-offers";
 
 const RESTORABLE = ["redis", "kafka", "mongodb", "hdfs"];
 
