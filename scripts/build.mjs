@@ -7,6 +7,7 @@ import * as esbuild from "esbuild";
 import * as rolldown from "rolldown";
 import { assembleKernels, watchKernels } from "./assemble.mjs";
 import { configureHost } from "./build-host.mjs";
+import { watchBundles } from "./build-watch.mjs";
 import { CODICONS_PACKAGE, readCodicons } from "./codicons.mjs";
 import { writeNotices } from "./notices.mjs";
 
@@ -68,8 +69,7 @@ await assembleKernels();
 rmSync(join(top, "dist"), { recursive: true, force: true });
 if (process.argv.includes("--watch")) {
   watchKernels();
-  rolldown.watch(host).on("event", (event) => event.code === "ERROR" && console.error(event.error.message));
-  for (const bundle of [workers, panel]) await (await esbuild.context(bundle)).watch();
+  await watchBundles(top, host, [workers, panel]);
 } else {
   const [{ output }, ...others] = await Promise.all([
     rolldown.build(host),
