@@ -34,7 +34,7 @@ describe("a connection that uses TLS for some of its servers only", () => {
     });
   }
 
-  it("is taken where all of them do, or none", () => {
+  it("is accepted if all servers use TLS, or none does", () => {
     for (const connection of [
       { ...https, standby: ["https://nn2:9871"] },
       { ...https, url: "http://nn1:9870", standby: ["http://nn2:9870"] },

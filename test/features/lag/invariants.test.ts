@@ -190,7 +190,7 @@ describe("the slots of a history", () => {
 });
 
 describe("hotIndexes", () => {
-  it("never finds most of them, and never a small one", () => {
+  it("marks at most half of the values as hot, and none below the minimum", () => {
     fc.assert(
       fc.property(fc.array(fc.oneof(fc.nat(10_000), fc.constant(Number.NaN)), { maxLength: 60 }), (values) => {
         const hot = hotIndexes(Float64Array.from(values), 100);

@@ -7,7 +7,7 @@ import { describeLeave } from "./leave-line";
 import type { PartitionMoves } from "./partition-moves";
 import { isAbandonedJoin, nameStay, type Stay } from "./stays";
 
-/** A rebalance with more lines gets one for all of them. */
+/** A rebalance that affects more members than this is shown as one summary line. */
 const MAX_LINES = 4;
 
 type Line = Pick<ActivityEvent, "kind" | "text">;

@@ -12,7 +12,7 @@ export interface Move {
   readonly records?: number;
 }
 
-/** The moves since the last change of members that are kept one by one. */
+/** How many offset changes after a rebalance are listed separately. Older ones are merged. */
 const MAX_SINGLE = 8;
 const MAX_MOVES = 60;
 

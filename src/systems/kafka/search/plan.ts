@@ -77,7 +77,8 @@ export async function resolveRanges(
     !request.follow && request.order !== "oldest" && partitions > 1 && partitions <= MAX_MERGED_PARTITIONS;
   const [extents, latest, from, to] = await Promise.all([
     fetchExtents(cluster, topics),
-    // These spare reading partitions whose records are all too old. They are asked after the ends, so they cover them.
+    // The newest timestamps spare reading partitions whose records are all too old. They are requested after the end
+    // offsets, so they cover all records up to those offsets.
     isMerged ? fetchLatestRecords(cluster, topics) : undefined,
     resolvePositions(cluster, topics, request.from, areAll),
     resolvePositions(cluster, topics, request.to, areAll),
