@@ -31,8 +31,8 @@ export async function setUpSpark({ link, onClose }: Stage, table: LargeTable): P
   const peer = spawn(command, args, { env, stdio: ["pipe", "pipe", "inherit"] });
   onClose(async () => peer.kill());
   const lines = createInterface(peer.stdout);
-  const awaitLine = () =>
-    Promise.race([once(lines, "line"), once(peer, "exit").then(() => Promise.reject(new Error("PySpark has ended.")))]);
+  const ended = once(peer, "exit").then(() => Promise.reject(new Error("PySpark has ended.")));
+  const awaitLine = () => Promise.race([once(lines, "line"), ended]);
   await awaitLine();
   return {
     ...table,
