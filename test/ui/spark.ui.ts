@@ -17,7 +17,7 @@ const CITIES = ["Oslo", "Lyon", "Graz"];
 describe("a large table behind a slow link", () => {
   const { hdfs } = servers();
   const files = new Files(hdfs);
-  // The table has 19 MB, and so takes over two minutes.
+  // The table has 16 MB, and so takes over two minutes.
   const link = new Link({ roundTripMs: 20, mbit: 1 });
   let spark: OwnSpark;
   let workbench: SharedWorkbench;
@@ -85,6 +85,8 @@ describe("a large table behind a slow link", () => {
 
   it("starts no job for a changed query, and cancels one on request", async () => {
     await frame().locator(".filter input").fill("");
+    // A filter applies a moment after the typing, and would then end the job as any changed query does.
+    await showsCells("0", "Oslo");
     await frame()
       .getByRole("columnheader", { name: /^total/ })
       .click();
