@@ -3,10 +3,10 @@ import type { HandlerLimit, PastMember } from "../../../core/contract/lag-past";
 import { duration, type Text, text } from "../../../core/text";
 import { findLibrary, nameLimit } from "../member-library";
 import { isAtLimit, measureEarliestDrop } from "../past/drops";
-import { type KnownRoster, listAssigned } from "./activity-log";
+import type { KnownRoster } from "./activity-log";
 import type { PartitionMoves } from "./partition-moves";
-import { nameStay, type Stay } from "./stays";
-import { hadWaiting, inferPollLimit, listOwnPartitions } from "./unrecorded-limit";
+import { listOwnPartitions, nameStay, type Stay } from "./stays";
+import { hadWaiting, inferPollLimit } from "./unrecorded-limit";
 
 const listLimits = ({ sessionMs, limit }: PastMember): readonly HandlerLimit[] => [
   ...(sessionMs ? [{ kind: "session" as const, ms: sessionMs }] : []),
@@ -23,11 +23,10 @@ function findExpiredLimit(
   if (!member || !before || roster.isSampled || before.isSampled) return undefined;
   const limit = listLimits(member).find((one) => isAtLimit(roster.at - before.at, one));
   if (!limit) return undefined;
-  const own = member.assigned && listAssigned(member.assigned);
   const silentSince = roster.at - measureEarliestDrop(limit);
-  const hasCommitted = ({ name, commits }: PartitionMoves) =>
-    (own?.includes(name) ?? true) && commits.some(({ at, until }) => until > silentSince && at < roster.at);
-  return partitions.some(hasCommitted) ? undefined : limit;
+  const hasCommitted = ({ commits }: PartitionMoves) =>
+    commits.some(({ at, until }) => until > silentSince && at < roster.at);
+  return listOwnPartitions({ member }, partitions).some(hasCommitted) ? undefined : limit;
 }
 
 /** @param roster the first one without the member */

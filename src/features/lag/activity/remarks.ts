@@ -10,8 +10,8 @@ import type { Remark } from "./activity";
 import { type KnownRoster, listAssigned } from "./activity-log";
 import { isBackward } from "./moves";
 import type { PartitionMoves } from "./partition-moves";
-import { isAbandonedJoin, nameStay, type Stay } from "./stays";
-import { hadWaiting, listOwnPartitions } from "./unrecorded-limit";
+import { isAbandonedJoin, listOwnPartitions, nameStay, type Stay } from "./stays";
+import { hadWaiting } from "./unrecorded-limit";
 
 /** A group gets only the first remarks whose facts hold. */
 const MAX_REMARKS = 2;

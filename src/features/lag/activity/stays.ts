@@ -1,7 +1,8 @@
 import type { GroupSample } from "../../../core/contract/lag";
 import type { PastMember } from "../../../core/contract/lag-past";
 import { nameMember } from "../member-name";
-import type { KnownRoster } from "./activity-log";
+import { type KnownRoster, listAssigned } from "./activity-log";
+import type { PartitionMoves } from "./partition-moves";
 
 /** The time of one member in its group. */
 export interface Stay {
@@ -12,6 +13,15 @@ export interface Stay {
   readonly joinedAt?: number;
   leftAt?: number;
 }
+
+/** The partitions of a member, or all of them if its assignment is unknown. */
+export const listOwnPartitions = (
+  { member }: Pick<Stay, "member">,
+  partitions: readonly PartitionMoves[],
+): readonly PartitionMoves[] => {
+  const names = member?.assigned && listAssigned(member.assigned);
+  return partitions.filter(({ name }) => names?.includes(name) ?? true);
+};
 
 export const nameStay = ({ id, member }: Stay): string => nameMember(member ?? { id });
 

@@ -2,9 +2,8 @@
 // join. So a drop shows only if it comes at the default, or if one member after the other leaves after the same time.
 import { findLibrary } from "../member-library";
 import { isAtLimit, measureEarliestDrop } from "../past/drops";
-import { listAssigned } from "./activity-log";
 import type { PartitionMoves } from "./partition-moves";
-import type { Stay } from "./stays";
+import { listOwnPartitions, type Stay } from "./stays";
 
 /** Nobody sets a shorter limit, while a consumer that fails on a record usually ends sooner. */
 const MIN_LIMIT_MS = 5_000;
@@ -14,14 +13,6 @@ const MAX_AUTO_COMMIT_MS = 6_000;
 const MAX_DIFFERENCE = 0.1;
 /** A lost session is recorded this late at most, since the other members must first send a heartbeat. */
 const MAX_SESSION_DELAY_MS = 3_000;
-
-export const listOwnPartitions = (
-  { member }: Stay,
-  partitions: readonly PartitionMoves[],
-): readonly PartitionMoves[] => {
-  const names = member?.assigned && listAssigned(member.assigned);
-  return partitions.filter(({ name }) => names?.includes(name) ?? true);
-};
 
 /** Whether records are known to have waited beyond the commit when a member left. */
 export function hadWaiting({ sample, commits, writes }: PartitionMoves, leftAt: number): boolean {

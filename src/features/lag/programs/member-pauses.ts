@@ -2,9 +2,8 @@
 // single held thread was another one.
 import { type Pause, type Period, type ProgramRun, TOLERANCE_MS } from "../../../core/contract/programs";
 import { selectPauses } from "../../programs/select-pauses";
-import { listAssigned } from "../activity/activity-log";
 import type { Move } from "../activity/moves";
-import type { Stay } from "../activity/stays";
+import { listOwnPartitions, type Stay } from "../activity/stays";
 import type { JudgedGroup } from "../judged";
 import { findLibrary } from "../member-library";
 
@@ -17,11 +16,10 @@ export function listMemberPauses(group: JudgedGroup, stay: Stay, run: ProgramRun
 }
 
 /** The commits that have advanced in the member's partitions. */
-export function listCommits({ history }: JudgedGroup, { member }: Stay): readonly Move[] {
-  const own = member?.assigned && listAssigned(member.assigned);
-  return [...(history.timeline.activity?.partitions.values() ?? [])]
-    .filter(({ name }) => own?.includes(name) ?? true)
-    .flatMap(({ commits }) => commits.filter(({ from = 0n, to }) => to > from));
+export function listCommits({ history }: JudgedGroup, stay: Stay): readonly Move[] {
+  return listOwnPartitions(stay, [...(history.timeline.activity?.partitions.values() ?? [])]).flatMap(({ commits }) =>
+    commits.filter(({ from = 0n, to }) => to > from),
+  );
 }
 
 /** A library that commits on delivery does so from a thread of its own, so its commits prove nothing. */
