@@ -9,19 +9,17 @@ export const nameOption = (name: string, isSwitch = false): Message =>
     agent: isSwitch ? `${name}: true` : name,
   });
 
-/** The fields of a profile that a connection string stands for. */
-const ADDRESS_FIELDS = ["url", "brokers", "servers"];
+/** What stands for a field of a profile when the address is a connection string. */
+const FIELD_SOURCES = new Map([
+  ...["url", "brokers", "servers"].map((name) => [name, "the connection string"] as const),
+  ["spark", "SPARK_REMOTE"],
+]);
 
 /** Where the reader corrects a field of the connection. */
-export const nameField = (name: string): Message =>
-  advise(
-    text("the field “{0}”", name),
-    ADDRESS_FIELDS.includes(name)
-      ? { connectionString: "the connection string" }
-      : name === "spark"
-        ? { connectionString: "SPARK_REMOTE" }
-        : {},
-  );
+export function nameField(name: string): Message {
+  const source = FIELD_SOURCES.get(name);
+  return advise(text("the field “{0}”", name), source ? { connectionString: source } : {});
+}
 
 export const readAs = (format: string): Message =>
   advise(text("read it as “{0}”", format), {
