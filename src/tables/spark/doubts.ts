@@ -5,7 +5,7 @@ import type { SparkExpression, SparkRelation, SparkRow } from "../../core/contra
 import { count, type Text, text } from "../../core/text";
 import type { Decoded } from "../../core/values/decoded";
 import { type Cell, toSent } from "./cell-types";
-import { and, call, cast, column, isIn, isNot, when } from "./expressions";
+import { and, call, cast, column, isIn, isNot, isNotNull, when } from "./expressions";
 import { findUnread, type SparkLayout } from "./layout";
 import { refuseField } from "./refusals";
 import type { Leaf } from "./translate-filter";
@@ -49,9 +49,7 @@ export function planDoubts(
       ...each("cell", ({ cell }) => toSent(cell)),
     },
   };
-  const figures = each("cell", (_, at) =>
-    call("first", when(call("isnotnull", column(`id${at}`)), column(`cell${at}`))),
-  );
+  const figures = each("cell", (_, at) => call("first", when(isNotNull(column(`id${at}`)), column(`cell${at}`))));
   const distinct: SparkRelation = {
     kind: "group",
     input: cells,

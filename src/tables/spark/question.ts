@@ -9,6 +9,7 @@ import type { CountQuery } from "../../features/count/counter";
 import { parseField } from "../../features/search/fields";
 import { compileQuery } from "../../features/search/filter";
 import { listColumnNames, locateCounted } from "../column-names";
+import { isJsonLines } from "./layout";
 
 /** The rows that a question is about. All of its parts have to hold. */
 export interface SparkFilter {
@@ -58,8 +59,7 @@ export function listFields(question: SparkQuestion): readonly string[] {
 /** The names of JSON lines that a question needs, and that the rows which we have read lack. */
 export function listLateNames(question: SparkQuestion, table: Table): readonly string[] {
   const names = listColumnNames(table);
-  const unknown =
-    table.format.at(-1) === "jsonl" ? listFields(question).filter((field) => !locateCounted(field, names)) : [];
+  const unknown = isJsonLines(table) ? listFields(question).filter((field) => !locateCounted(field, names)) : [];
   return [
     ...new Set(unknown.flatMap((field) => parseField(field).inValue?.path[0] ?? (field === "value" ? [] : field))),
   ];

@@ -7,6 +7,7 @@ import { CallError, MAX_RESPONSE_BYTES } from "./channel";
 
 const [CANCELLED, PERMISSION_DENIED, UNIMPLEMENTED, UNAVAILABLE, UNAUTHENTICATED] = [1, 7, 12, 14, 16];
 
+const AVOID_DIFFERENT_FILES = text("Run the query here, or only on files that agree.");
 const CHECK_ADDRESS = text(
   "Check that {0} has the port of Spark Connect, usually 15002, and has {1} only if that port uses TLS.",
   nameField("spark"),
@@ -81,14 +82,14 @@ function explainJobError(causes: readonly string[], name: Message): Failure {
       code: "unsupported",
       what: text("{0} cannot read files that differ in the type of a column.", name),
       why,
-      fix: text("Run the query here, or only on files that agree."),
+      fix: AVOID_DIFFERENT_FILES,
     });
   if (/CSV header (?:does not conform|is not equal)/.test(message))
     return new Failure({
       code: "unsupported",
       what: text("{0} cannot read CSV files that differ in their header.", name),
       why,
-      fix: text("Run the query here, or only on files that agree."),
+      fix: AVOID_DIFFERENT_FILES,
     });
   if (message.includes("[PATH_NOT_FOUND]"))
     return new Failure({ code: "notFound", what: text("{0} does not find the table's files.", name), why });
