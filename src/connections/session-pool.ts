@@ -492,9 +492,9 @@ export class SessionPool {
   /** Turns any error into a `Failure`. The log gets the stack of an unexpected one. */
   private asFailure(error: unknown, connection: Connection): Failure {
     noteConnection(error, connectionAddress(connection));
+    if (!isFailure(error)) return unexpected(error, text("{0}: an unexpected error occurred.", title(connection)));
     noteUnexpected(error);
-    if (isFailure(error)) return blamePasswordCommand(error, connection.values);
-    return unexpected(error, text("{0}: an unexpected error occurred.", title(connection)));
+    return blamePasswordCommand(error, connection.values);
   }
 
   private log(line: string): void {

@@ -155,8 +155,10 @@ export const mayQuoteData = (part: Verbatim): boolean => quotes.has(part);
 
 /** Wraps an error that is not a `Failure`, which is a bug of this extension, and logs its stack. */
 export function unexpected(error: unknown, what: Text = text("An unexpected error occurred.")): Failure {
-  noteUnexpected(error);
-  return new Failure({ code: "unknown", what, why: verbatim(errorMessage(error)), cause: error });
+  const failure = new Failure({ code: "unknown", what, why: verbatim(errorMessage(error)), cause: error });
+  // A thrown string has no stack and no identity, so its failure is noted instead.
+  noteUnexpected(error instanceof Object ? error : failure);
+  return failure;
 }
 
 export function nothingAt(address: Address): Failure {

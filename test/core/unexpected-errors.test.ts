@@ -33,6 +33,15 @@ describe("an unexpected error", () => {
     assert.ok(listUnexpectedErrors().some(({ count }) => count === 3));
   });
 
+  it("has a stack, and is logged once, if what was thrown is no object", () => {
+    const entries: string[] = [];
+    const stop = onUnexpectedError((entry) => entries.push(entry));
+    noteUnexpected(asFailure("Out of range"));
+    stop();
+    assert.equal(entries.length, 1);
+    assert.match(entries[0] ?? "", /errors\.test\.ts:\d+.*\nCaused by string: Out of range/s);
+  });
+
   it("may be a bug unless only a server has refused", () =>
     assert.deepEqual([asFailure(new TypeError("x")), failure("unknown")].map(mayBeBug), [true, false]));
 
