@@ -7,7 +7,9 @@ import { type ConnectionState, getOutage } from "./connection-state";
 import { isWorthRetrying } from "./outage";
 import type { SessionPool } from "./session-pool";
 
+/** A server on this machine is tried this often, since its developer may start it at any moment. */
 const LOCAL_RETRY_MS = 3_000;
+/** Other servers are tried after pauses that double, from this one up to the poller's longest. */
 const REMOTE_PACE: PollPace = { intervalMs: 5_000, restFactor: 0 };
 /** The pauses start over once a connection has worked for this long. One that fails again sooner is tried ever more rarely. */
 const STABLE_MS = 60_000;

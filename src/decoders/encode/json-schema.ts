@@ -12,6 +12,7 @@ import type { CheckedSchema, CheckResult } from "./json-schema-check";
 import type { Problems, Span } from "./problems";
 
 const FILE = join(__dirname, `json-schema-worker${extname(__filename)}`);
+/** A schema's patterns and references can run away. Past this time or heap, the check is skipped with a warning. */
 const TIMEOUT_MS = 3_000;
 const MAX_HEAP_MB = 256;
 const IDLE_MS = 1_000;

@@ -1,6 +1,7 @@
 import type { Quota } from "../../core/contract/disk-usage";
 import { count, size, type Text, text } from "../../core/text";
 
+/** The share of a quota from which it gets a warning, while there is still room to act. */
 const WARNING_PERCENT = 90n;
 
 export interface QuotaVerdict {

@@ -6,6 +6,7 @@ type Thread = number | undefined;
 
 /** A program that stands still again within this time is being stepped through. */
 const MAX_STEP_MS = 1_000;
+/** The pauses that are kept of one run. The oldest that has ended is dropped first. */
 const MAX_PAUSES = 50;
 const MAX_STEPS = 20;
 

@@ -5,6 +5,7 @@ import type { PartitionMoves } from "./partition-moves";
 
 /** The partitions of a group whose newest records are read at the first look, and the requests of one sample. */
 const MAX_READS = 12;
+/** The bytes of one look. The first partition's response shows how many others fit. */
 const MAX_BYTES = 1024 * 1024;
 /** A group with more new offsets in a sample is busy. The times of samples are exact enough for its folded line. */
 const MAX_NEW_OFFSETS = 10n;

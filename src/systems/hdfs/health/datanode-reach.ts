@@ -15,6 +15,7 @@ import { parseLiveNodes } from "../client/live-nodes";
 const INTERVAL_MS = 30_000;
 /** The same for a DataNode whose JMX page is closed, since Hadoop logs each request that it denies. */
 const CLOSED_INTERVAL_MS = 30 * 60_000;
+/** The DataNodes that one check asks. Usually all of a cluster can be reached from here, or none. */
 const MAX_TRIED = 5;
 /** Shares of the timeout. That of a DataNode outlasts a first contact, and both together end before the sample does. */
 const [LIST_SHARE, DATANODE_SHARE] = [0.2, 0.6];
