@@ -2,15 +2,18 @@
 
 import "./core/built-ins";
 import { constants } from "node:os";
+import { printUncaught } from "./cli/bugs";
 import { EXIT } from "./cli/exit-codes";
 import { flush } from "./cli/io";
 import { main } from "./cli/main";
 
 const { stdout, stderr } = process;
+const args = process.argv.slice(2);
 const stop = new AbortController();
+const io = { stdout, stderr, environment: process.env, signal: stop.signal };
 /** the signal that the program has received, or SIGPIPE if its reader has left */
 let endedBy: NodeJS.Signals | undefined;
-let hasWriteFailed = false;
+let hasFailed = false;
 
 /** npx passes on the Ctrl-C that the terminal has also sent to this process, so a signal may arrive twice within this time. */
 const ECHO_MS = 200;
@@ -29,19 +32,29 @@ stdout.on("error", ({ code }: NodeJS.ErrnoException) => {
   // Windows reports a closed pipe as EOF, and a socket as ECONNRESET.
   if (code === "EPIPE" || code === "EOF" || code === "ECONNRESET") endedBy = "SIGPIPE";
   else {
-    hasWriteFailed = true;
+    hasFailed = true;
     stderr.write(`error: Cannot write the output (${code}).\n`);
   }
   stop.abort();
 });
 stderr.on("error", () => {});
 
+// A command is stopped as by Ctrl-C, so that it ends its program and reports what it has written. An MCP server goes on.
+process.on("uncaughtException", (error) => {
+  printUncaught(error, args, io);
+  // This code applies if the error has left nothing to wait for.
+  process.exitCode = EXIT.failure;
+  if (args[0] === "mcp") return;
+  hasFailed = true;
+  stop.abort();
+});
+
 async function run(): Promise<void> {
   const { signal } = stop;
-  const code = await main(process.argv.slice(2), { stdout, stderr, environment: process.env, signal });
+  const code = await main(args, io);
   await Promise.all([flush(stdout, signal), flush(stderr, signal)]);
   // A library may have left a timer or a socket, so the process does not wait for its event loop.
-  if (hasWriteFailed) process.exit(EXIT.failure);
+  if (hasFailed) process.exit(EXIT.failure);
   if (!endedBy) process.exit(code);
   // A reader that leaves early must not hide a failure or a verdict.
   if (endedBy === "SIGPIPE") process.exit(code === EXIT.failure || code === EXIT.bad ? code : EXIT.closedPipe);

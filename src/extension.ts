@@ -3,6 +3,7 @@ import type { ClusterObserverApi } from "./api";
 import type { Address } from "./core/address";
 import { connectionAddress } from "./core/address";
 import type { Answers, Edit } from "./core/contract/edit";
+import { noteUnexpected } from "./core/unexpected-errors";
 import { systems } from "./systems/index";
 import { AgentAccess } from "./vscode/agents/agent-access";
 import { registerBaselines } from "./vscode/baselines/baseline-loader";
@@ -53,10 +54,22 @@ import { ProfilesView } from "./vscode/tree/profiles-view";
 import { addressOfRow, type Row } from "./vscode/tree/rows";
 import { SingleTree } from "./vscode/tree/single-tree";
 import { TroubleRows } from "./vscode/tree/trouble-rows";
+import { watchUncaughtErrors } from "./vscode/uncaught-errors";
 
 let closeSessions: () => Promise<void> = async () => {};
 
 export function activate(context: ExtensionContext): ClusterObserverApi {
+  context.subscriptions.push(watchUncaughtErrors());
+  try {
+    return start(context);
+  } catch (error) {
+    noteUnexpected(error);
+    void import("./vscode/commands/report-problem").then(({ offerStartReport }) => offerStartReport(error, context));
+    throw error;
+  }
+}
+
+function start(context: ExtensionContext): ClusterObserverApi {
   const services = createServices(context);
   const { log, consent, observer, profiles, documents, schemas } = services;
   closeSessions = () => observer.dispose();

@@ -1,16 +1,15 @@
 import { once } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseAddress } from "../core/address";
-import { shown } from "../core/bytes";
 import { errorMessage, hasCode, isFailure } from "../core/failure";
 import { isNodeBefore } from "../core/node-version";
 import { withoutSecrets } from "../core/secrets/known-secrets";
-import { mayBeBug, noteUnexpected, onUnexpectedError } from "../core/unexpected-errors";
-import { formatVersions } from "../core/versions";
+import { mayBeBug, noteUnexpected } from "../core/unexpected-errors";
 import type { Observer } from "../observer/observer";
 import { InvalidOption } from "../observer/operations/input";
 import { createPlainObserver } from "../observer/plain-host";
 import { type Invocation, parseArguments } from "./arguments";
+import { printDebugHint, printStacks, printsStacks } from "./bugs";
 import type { CommandName } from "./commands";
 import { COMMAND_LINE_PROFILE } from "./connection-address";
 import { Execution } from "./execution";
@@ -28,7 +27,6 @@ import { withBufferRoom, withYoungLimit } from "./young-generation";
 
 /** How long the end of the program waits for its connections to close. */
 const CLOSE_TIMEOUT_MS = 1_000;
-const DEBUG_VARIABLE = "CLUSTER_OBSERVER_DEBUG";
 const MIN_NODE = "20.19";
 /** The commands that keep or move millions of items. They give up some speed for a lower peak of memory. */
 const MEMORY_LIMITED: ReadonlySet<CommandName> = new Set(["changes", "export", "import"]);
@@ -38,9 +36,7 @@ export async function run(args: readonly string[], io: Io): Promise<number> {
   const terminal = createTerminal(io.stdout, io.stderr, io.environment);
   const progress = new ProgressLine(terminal);
   let target: Target | undefined;
-  const isDebug = io.environment[DEBUG_VARIABLE] === "1";
-  // The client of an MCP server keeps its stderr as a log.
-  const stopLogging = isDebug || args[0] === "mcp" ? printStacks(io, progress) : undefined;
+  const stopLogging = printsStacks(args, io) ? printStacks(io, progress) : undefined;
   try {
     const invocation = parseArguments(args);
     if (invocation.command === "mcp") return await serve(invocation, io, terminal);
@@ -69,8 +65,7 @@ export async function run(args: readonly string[], io: Io): Promise<number> {
     if (error instanceof UsageError || error instanceof InvalidOption || hasCode(error, "invalid")) return EXIT.usage;
     if (isFailure(error) && error.misuse) return EXIT.usage;
     noteUnexpected(error);
-    if (mayBeBug(error) && !isDebug)
-      printWarning("note", `This may be a bug. Set ${DEBUG_VARIABLE}=1 to print the stack for a report.`, terminal);
+    if (mayBeBug(error) && !stopLogging) printDebugHint(terminal);
     // An old Node explains no refused connection or missing key.
     const isUnexplained = !isFailure(error) || hasCode(error, "unknown");
     if (isUnexplained && isNodeBefore(MIN_NODE))
@@ -81,13 +76,6 @@ export async function run(args: readonly string[], io: Io): Promise<number> {
     stopLogging?.();
   }
 }
-
-/** Prints each unexpected error, also one that only leaves a gap in the result. Returns a function that ends that. */
-const printStacks = ({ stderr }: Io, progress: ProgressLine): (() => void) =>
-  onUnexpectedError((entry) => {
-    progress.clear();
-    stderr.write(`${formatVersions()}\n${entry.split("\n").map(shown).join("\n")}\n`);
-  });
 
 /** Problems of the profiles do not end the server: its tools report them to the agent. */
 async function serve(

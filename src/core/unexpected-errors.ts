@@ -57,6 +57,12 @@ export function noteUnexpected(error: unknown): void {
   listeners.fire(`Unexpected error: ${entry}`);
 }
 
+/** Lets a copy that lacks the `cause` count as its original, whose stack is the one that matters. */
+export function noteCopy(copy: object, original: unknown): void {
+  noteUnexpected(original);
+  noted.add(copy);
+}
+
 function listCauses(error: unknown): readonly unknown[] {
   const chain = [error];
   for (let { cause } = Object(error); cause !== undefined && chain.length <= MAX_CAUSES; { cause } = Object(cause))
@@ -73,12 +79,13 @@ function formatType(error: unknown): string {
   return typeof code === "string" && /^\w{1,60}$/.test(code) ? `${type} [${code}]` : type;
 }
 
-/** JavaScript repeats the input that it rejects: `JSON.parse` in quotation marks, and `BigInt` without. */
+/** JavaScript repeats the input that it rejects: `JSON.parse` in quotation marks, `BigInt` and `RegExp` without. */
 function formatMessage(error: unknown): string {
   const { message = typeof error === "string" ? error : "" } = Object(error);
   const whole = withoutSecrets(String(message)).slice(0, MAX_MESSAGE_LENGTH);
   if (/^Cannot (read|set) properties of \w+ \(\w+ '[a-zA-Z]+'\)$/.test(whole)) return whole;
   return whole
+    .replace(/(?<=Invalid regular expression: )\/(?:.*\/\w*(?=: [^/]*$)|.*)/s, "…")
     .replace(/(?<!\w)["'`“‘](?:.*["'`”’](?!\w)|.*)/s, "…")
     .replace(/(?<=Cannot convert ).*(?= to a BigInt)/s, "…");
 }

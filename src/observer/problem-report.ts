@@ -27,21 +27,33 @@ export async function writeProblemReport(
         .map((one) => describeConnection(observer, system, one)),
     ),
   );
-  const errors = listUnexpectedErrors().map(
-    ({ stack, lastAt, count }) => `${new Date(lastAt).toISOString()}${count > 1 ? `, ${count} times` : ""}\n${stack}`,
-  );
+  // A problem's field is left out, since an unknown one is the user's own word.
+  const { length: problems } = observer.profiles.problems;
   return [
     versions,
     `Container engine: ${await observer.describeEngine()}\nProcess reader: ${observer.programs.describeReader()}`,
     connections.length ? `Connections:\n${connections.join("\n")}` : "Connections: none",
-    ...(errors.length ? ["Unexpected errors, newest first:", ...errors] : ["Unexpected errors: none"]),
+    ...(problems ? [`Problems in the settings: ${problems}. Invalid connections are not listed above.`] : []),
+    ...describeErrors(),
   ].join("\n\n");
+}
+
+/** The report of an extension that could not start, and so knows no connections. */
+export const writeStartReport = (versions: string): string =>
+  [versions, "The extension could not start.", ...describeErrors()].join("\n\n");
+
+function describeErrors(): readonly string[] {
+  const errors = listUnexpectedErrors().map(
+    ({ stack, lastAt, count }) => `${new Date(lastAt).toISOString()}${count > 1 ? `, ${count} times` : ""}\n${stack}`,
+  );
+  return errors.length ? ["Unexpected errors, newest first:", ...errors] : ["Unexpected errors: none"];
 }
 
 async function describeConnection(observer: Observer, system: System, connection: Connection): Promise<string> {
   const state = observer.state(connection);
   // The report opens no connection, since a login may ask the user.
   const isOpen = state.state === "connected";
+  const wasTried = isOpen || state.state === "failed";
   const parts = [
     state.state === "failed" ? `failed (${state.failure.code})` : state.state,
     ...(isOpen ? [await readVersion(observer, connection)] : []),
@@ -50,7 +62,7 @@ async function describeConnection(observer: Observer, system: System, connection
   const fields = await Promise.all(
     system.fields.map(async (field) => {
       const isStored =
-        isOpen && field.type === "secret" && (await observer.hasStoredSecret(system, connection, field.name));
+        wasTried && field.type === "secret" && (await observer.hasStoredSecret(system, connection, field.name));
       return isStored ? field.name : describeField(field, connection);
     }),
   );

@@ -17,11 +17,17 @@ import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { LocksPanel } from "./locks-panel";
 
 const BUG = "(globalThis as any).planted.length;";
+const UNAWAITED = `void Promise.resolve().then(() => { ${BUG} });`;
+const FAILS_TO_START = 'workspace.getConfiguration().get("planted.start")';
 /** The files, each with the text after which its error is planted. */
 const PLANTS = {
   command: ["src/vscode/commands/open-manual.ts", "function openManual(extension: Uri): Promise<void> {", BUG],
   webview: ["src/webview/panel/main.tsx", "reportErrors(vscode);", `setTimeout(() => { ${BUG} });`],
   operation: ["src/observer/operations/run.ts", "const call = { ...given, ...scope };", BUG],
+  timer: ["src/vscode/services.ts", "log.info(formatEditorVersions());", `setTimeout(() => { ${BUG} });`],
+  promise: ["src/observer/observer.ts", "monitors(): Promise<Monitors> {", `this.loadedMonitors || ${UNAWAITED}`],
+  start: ["src/extension.ts", "closeSessions = () => observer.dispose();", `if (${FAILS_TO_START}) ${BUG}`],
+  cliPromise: ["src/cli/run.ts", "const invocation = parseArguments(args);", `process.env.PLANTED && ${UNAWAITED}`],
 } as const;
 
 describe("errors that are planted in the packaged build", () => {
@@ -30,12 +36,15 @@ describe("errors that are planted in the packaged build", () => {
   const lines = new Map<string, string>();
   let work: string;
   let workbench: OpenedWorkbench;
+  let extension: string;
   let report: string;
 
   function assertLeadsTo(pasted: string, plant: keyof typeof PLANTS): void {
     const read = execFileSync(process.execPath, [join(work, "scripts/read-stack.mjs")], { input: pasted }).toString();
     assert.match(read, new RegExp(`${lines.get(plant)}\\b`));
   }
+
+  const readClipboard = () => workbench.page.evaluate<string>("navigator.clipboard.readText()");
 
   before(async () => {
     redis = await ownServer();
@@ -54,10 +63,12 @@ describe("errors that are planted in the packaged build", () => {
     const profiles = [
       { name: "private-shop", connections: [{ system: "redis", url }] },
       { name: "private-unused", connections: [{ system: "kafka", brokers: [`127.0.0.1:${await freePort()}`] }] },
+      { name: "private-invalid", connections: [{ system: "redis", url: "private://" }] },
     ];
     // The test has no engine of its own, and must not ask that of the machine.
     const settings = { "clusterObserver.profiles": profiles, "clusterObserver.containers.enabled": false };
-    workbench = await openWorkbench({ extension: await packBuilt(work), settings });
+    extension = await packBuilt(work);
+    workbench = await openWorkbench({ extension, settings });
   });
 
   afterEach(screenshotOnFailure(() => workbench));
@@ -85,16 +96,21 @@ describe("errors that are planted in the packaged build", () => {
     await workbench.notification("Nothing was sent");
     await workbench.picture("problem-report");
     await workbench.dismiss("Nothing was sent", "Copy Report");
-    const readClipboard = () => workbench.page.evaluate<string>("navigator.clipboard.readText()");
     report = await eventually("the report", readClipboard, (text) => text.includes("Process reader"));
     assertLeadsTo(report, "command");
     assertLeadsTo(report, "webview");
+  });
+
+  it("lead to the line of a timer, and of a promise that nobody awaits", () => {
+    assertLeadsTo(report, "timer");
+    assertLeadsTo(report, "promise");
   });
 
   it("come with the versions and what has worked, but without names", () => {
     assert.match(report, new RegExp(`^Cluster Observer ${version}, .* 1\\.\\d+\\.\\d+ \\(browser, remote.*Node \\d+`));
     assert.match(report, /Container engine: turned off.*\nProcess reader: works/);
     assert.match(report, /- redis: connected, Redis \d+\.\d+/);
+    assert.match(report, /Problems in the settings: 1\./);
     assert.doesNotMatch(report, /private|planted|127\.0\.0\.1|localhost|\/tmp\//);
   });
 
@@ -105,7 +121,7 @@ describe("errors that are planted in the packaged build", () => {
     );
     const log = readFileSync(join(top, file), "utf8");
     assert.ok(log.split("\n")[0]?.endsWith(`[info] ${report.split("\n")[0]}`), log);
-    assert.equal(log.match(/\[error\] Unexpected error: TypeError: Cannot read/g)?.length, 2);
+    assert.equal(log.match(/\[error\] Unexpected error: TypeError: Cannot read/g)?.length, 4);
     assertLeadsTo(log, "webview");
   });
 
@@ -126,11 +142,36 @@ describe("errors that are planted in the packaged build", () => {
     assertLeadsTo(debug.stderr, "operation");
   });
 
-  it("lead from the MCP server's stderr to their line", () => {
+  it("end a command with a short message if nobody awaits them", () => {
+    const plain = runCli(["lag", url], { PLANTED: "1" });
+    assert.equal(plain.status, 1);
+    assert.match(plain.stderr, /^error: An unexpected error occurred.*CLUSTER_OBSERVER_DEBUG=1/s);
+    assert.doesNotMatch(plain.stderr, /dist\//);
+    assertLeadsTo(runCli(["lag", url], { PLANTED: "1", CLUSTER_OBSERVER_DEBUG: "1" }).stderr, "cliPromise");
+  });
+
+  it("lead from the MCP server's stderr to their line, once each, and do not end it", () => {
     const file = join(work, "profiles.json");
-    writeFileSync(file, JSON.stringify([{ name: "shop", agents: true, connections: [{ system: "redis", url }] }]));
+    writeFileSync(
+      file,
+      JSON.stringify([{ name: "shop", agents: { mask: ["card"] }, connections: [{ system: "redis", url }] }]),
+    );
     const call = { name: "list", arguments: { address: "cluster://shop/redis" } };
     const request = `${JSON.stringify({ jsonrpc: "2.0", id: 1, method: "tools/call", params: call })}\n`;
-    assertLeadsTo(runCli(["mcp", "--profiles", file], {}, request).stderr, "operation");
+    const { stdout, stderr } = runCli(["mcp", "--profiles", file], { PLANTED: "1" }, request);
+    assertLeadsTo(stderr, "operation");
+    assertLeadsTo(stderr, "cliPromise");
+    assert.equal(stderr.match(/^Unexpected error/gm)?.length, 2, stderr);
+    assert.equal(JSON.parse(stdout).result.isError, true);
+  });
+
+  it("lead to their line if the extension cannot start", async () => {
+    await workbench.close();
+    workbench = await openWorkbench({ extension, settings: { "planted.start": true } });
+    await workbench.notification("could not start");
+    await workbench.picture("start-failure");
+    await workbench.dismiss("could not start", "Report a Problem…");
+    await workbench.dismiss("Nothing was sent", "Copy Report");
+    assertLeadsTo(await eventually("the report", readClipboard, (text) => text.includes("could not start")), "start");
   });
 });

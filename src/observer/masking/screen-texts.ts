@@ -1,6 +1,8 @@
 // Removes what may be a stored value from sentences, gaps and failures.
+
 import { Failure, mayQuoteData } from "../../core/failure";
 import { mapStrings, type Text } from "../../core/text";
+import { noteCopy } from "../../core/unexpected-errors";
 import { WITHHELD } from "../../features/masking/mask";
 
 /** Keeps the sentence and its figures. */
@@ -21,6 +23,9 @@ export function listStrings(source: Text): readonly string[] {
 }
 
 /** A copy without `cause`, which has the original error. */
-export function screenFailure({ code, what, why, fix, outage, field }: Failure, clean: (part: Text) => Text): Failure {
-  return new Failure({ code, what: clean(what), why: why && clean(why), fix: fix && clean(fix), outage, field });
+export function screenFailure(failure: Failure, clean: (part: Text) => Text): Failure {
+  const { code, what, why, fix, outage, field } = failure;
+  const copy = new Failure({ code, what: clean(what), why: why && clean(why), fix: fix && clean(fix), outage, field });
+  noteCopy(copy, failure);
+  return copy;
 }

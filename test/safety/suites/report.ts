@@ -15,6 +15,7 @@ const PROFILE = "canary-profile";
 const BUGS: readonly (() => unknown)[] = [
   () => JSON.parse(VALUE.slice(10)),
   () => BigInt(VALUE),
+  () => new RegExp(`${VALUE}(`),
   () => {
     throw new Error(`Login with ${PASSWORD} failed for ${KEY}`, { cause: new TypeError(`Invalid value "${VALUE}"`) });
   },
