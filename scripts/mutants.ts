@@ -68,7 +68,10 @@ function tryMutants(folder: string, tests: string, targets: readonly string[]): 
 }
 
 const [tests, ...targets] = process.argv.slice(2);
-if (!tests || !targets.length) throw new Error("Usage: npx tsx scripts/mutants.ts TEST_GLOB FILE[:LINE]...");
+if (!tests || !targets.length) {
+  console.error("Usage: npx tsx scripts/mutants.ts TEST_GLOB FILE[:LINE]...");
+  process.exit(2);
+}
 const folder = mkdtempSync(join(tmpdir(), "mutants-"));
 try {
   for (const name of COPIED) cpSync(join(TOP, name), join(folder, name), { recursive: true });

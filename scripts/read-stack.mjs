@@ -25,7 +25,8 @@ function loadMap(file) {
   const path = join(folder, `${file}.map`);
   if (!maps.has(file)) {
     maps.set(file, existsSync(path) ? new SourceMap(JSON.parse(readFileSync(path, "utf8"))) : undefined);
-    if (!maps.get(file)) console.error(`${folder} has no map of ${file}, which may be from another build.`);
+    if (!maps.get(file))
+      console.error(`${folder} has no map of ${file}, so the text may be from another build, and its lines wrong.`);
   }
   return maps.get(file);
 }
