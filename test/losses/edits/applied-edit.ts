@@ -98,7 +98,11 @@ export class AppliedEdit {
     const left = [...this.items].flatMap(([name, owed]) => {
       // A collection that the second client has created again keeps its own expiry.
       const isTheirs = this.chosen.unit === "parts" && isAbsent(owed.after) && !untouched.includes(name);
-      const parts = listChangedParts(owed.before, owed.after).filter((part) => !(isTheirs && FRAME.includes(part)));
+      // What the second client had put back before the undo began is its own to change again.
+      const wasBack = (part: string) => contested.has(name) && getItem(first, name)[part] === owed.before[part];
+      const parts = listChangedParts(owed.before, owed.after).filter(
+        (part) => !(isTheirs && FRAME.includes(part)) && !wasBack(part),
+      );
       const change = { before: pick(owed.before, parts), after: pick(getItem(last, name), parts) };
       return isSameItem(change.before, change.after) ? [] : [[name, change] as const];
     });
