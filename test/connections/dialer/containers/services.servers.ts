@@ -61,6 +61,7 @@ describe("a connection to a Compose service", () => {
     await start(shop, "second");
     await eventually(async () => assert.equal(await readOwner(), "second"));
     assert.deepEqual(questions, []);
+    assert.match(await observer.describeEngine(), /works/);
 
     const file = join(shop.folder, "profiles.json");
     const connections = [{ system: "redis", url: "redis://redis:6379", compose: "compose.yaml" }];
