@@ -3,7 +3,15 @@ import { join } from "node:path";
 import { bundle } from "../../bundle";
 import type { Cell, Family } from "../cell";
 import { once } from "../contenders";
-import { type Operation, type OrderFiles, parseRows, provideOrders, toOurQuery, toPeers } from "./orders";
+import {
+  MIN_FILTERED_ROWS,
+  type Operation,
+  type OrderFiles,
+  parseRows,
+  provideOrders,
+  toOurQuery,
+  toPeers,
+} from "./orders";
 
 export const FILES = {
   "parquet.flat": { format: "parquet", codec: "snappy", isNested: false, rows: 3_000_000 },
@@ -25,7 +33,8 @@ const OPERATIONS: readonly Operation[] = ["text", "condition", "count", "sort", 
 export const listFileCells: Family = ({ smoke, folder, scale }) => {
   const bundleTask = once(() => bundle("test/bench/matrix/files/table-task.ts", folder));
   async function provide(given: OrderFiles, operation: Operation): Promise<Cell> {
-    const files = { ...given, rows: scale(operation === "print" ? PRINTED_ROWS : given.rows) };
+    const rows = scale(operation === "print" ? PRINTED_ROWS : given.rows);
+    const files = { ...given, rows: operation === "condition" ? Math.max(rows, MIN_FILTERED_ROWS) : rows };
     const written = await provideOrders(files, smoke);
     const path = join(written, ...(await readdir(written)));
     const ours =

@@ -14,6 +14,9 @@ export interface OrderFiles {
   readonly parts?: number;
 }
 
+/** The condition matches one row in 10,000, and a cell without a result fails, also in a smoke run. */
+export const MIN_FILTERED_ROWS = 50_000;
+
 export type Query = "text" | "number" | "condition" | "count" | "duplicates" | "print";
 /** The command line cannot sort, so the table editor's code does. */
 export type Operation = Query | "sort" | "page";

@@ -8,7 +8,7 @@ import { freePort } from "../../../../dev/servers/process";
 import type { Cell, Contender, Family } from "../cell";
 import { execute, once, toCli, toFloor } from "../contenders";
 import { FILES } from "../files/cells";
-import { type OrderFiles, provideOrders, type Query, toOurQuery, toPeers } from "../files/orders";
+import { MIN_FILTERED_ROWS, type OrderFiles, provideOrders, type Query, toOurQuery, toPeers } from "../files/orders";
 
 const PARTS = 1_000;
 const ROWS_PER_PART = 500;
@@ -53,7 +53,7 @@ export const listHdfsCells: Family = ({ smoke, folder, scale, onClose }) => {
 
   const planParts = (format: OrderFiles["format"]) => ({
     ...FILES[`${format}.flat`],
-    rows: parts * ROWS_PER_PART,
+    rows: Math.max(parts * ROWS_PER_PART, MIN_FILTERED_ROWS),
     parts,
   });
 
