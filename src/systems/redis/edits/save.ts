@@ -18,6 +18,7 @@ import { compareFields, fieldTtlEffects, readKeptTtls, restoreFieldTtls, warnOfD
 import { listJsonChanges } from "./json-changes";
 import { findOnlyChange } from "./list-changes";
 import { mayEvict, remainingTtl } from "./stored";
+import { isOutdated } from "./undo/deleted-entries";
 import { describeEntries } from "./undo/entries";
 import { correctNote, writeNote } from "./undo/notes";
 import { findKeyCaveat } from "./undo/permissions";
@@ -107,12 +108,14 @@ export async function savePlan(
         if (!latest || latest.type !== now.type) throw changedMeanwhile(key);
         await saved?.assertUnchanged([found]);
         const { before, after } = findVersions(latest);
-        if (noted && overwrites) written = await note({ before, after });
-        const commands = changes(key, before, after, await remainingTtl(again));
+        // Another client may have set an expiry since the note was written.
+        const [ttl, described] = await Promise.all([remainingTtl(again), noted && note({ before, after })]);
+        written = described;
+        const commands = changes(key, before, after, ttl);
         return [...commands, ...restoreFieldTtls(key, await readKeptTtls(again, compareFields(before, after)))];
       };
       const changed = await inTransaction(context, db, key, prepare, now.type === "hash" ? MAX_ATTEMPTS : undefined);
-      if (written && written !== noted) await correctNote(copy, written);
+      if (noted && written && (overwrites || isOutdated(noted, written))) await correctNote(copy, written);
       const done = changed ? text("{0} was saved.", name) : text("{0} is unchanged: there was nothing to do.", name);
       return keyChanged(context, found, done);
     },

@@ -329,6 +329,14 @@ describe("the undo of Redis edits", () => {
       assertNear(cli("HPTTL", "k", "FIELDS", "1", "gone"), HOUR);
     });
 
+    it("brings back a field with the TTL that another client gave it just before the save", async () => {
+      await client.hset("k", { a: "1", gone: "1" });
+      await client.call("HPEXPIRE", "k", HOUR, "FIELDS", 1, "gone");
+      beforeFirst("WATCH", () => client.call("HPEXPIRE", "k", 9 * HOUR, "FIELDS", 1, "gone"));
+      await applyUndoOf(await save("k", '{"a": "1"}'));
+      assertNear(cli("HPTTL", "k", "FIELDS", "1", "gone"), 9 * HOUR);
+    });
+
     it("takes back a save that has replaced all members, and keeps the key's expiry", async () => {
       await client.hset("k", Object.fromEntries(series("old", 250).map((name) => [name, "1"])));
       await client.pexpire("k", HOUR);

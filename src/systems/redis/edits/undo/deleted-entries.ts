@@ -111,7 +111,8 @@ export async function deleteSavedEntries(
   return deleted;
 }
 
-function isOutdated(note: DeletionNote, latest: DeletionNote): boolean {
+/** Whether another client has changed an expiry, or emptied the key, since a note of the same entries was written. */
+export function isOutdated(note: DeletionNote, latest: DeletionNote): boolean {
   const listExpiries = (one: DeletionNote) => [one, ...(one.kind === "entries" ? one.entries : [])];
   const now = listExpiries(latest);
   return (
