@@ -10,6 +10,7 @@ import {
   type Item,
   isAbsent,
   isSameItem,
+  LAST_DELETED,
   listChangedParts,
   listChanges,
   listElements,
@@ -30,19 +31,33 @@ const pick = (item: Item, parts: readonly string[]): Item => Object.fromEntries(
 const listAdded = ({ before, after }: Change) => subtract(listElements(after), listElements(before));
 const listRemoved = ({ before, after }: Change) => subtract(listElements(before), listElements(after));
 
+/** The attempt with only the parts that the undo of such an edit promises to bring back. */
+function selectParts({ unit }: ChosenEdit, attempt: Attempt): Attempt {
+  if (unit !== "parts") return attempt;
+  const select = (state: State): State =>
+    new Map([...state].map(([name, { [LAST_DELETED]: _, ...item }]) => [name, item]));
+  return {
+    ...attempt,
+    spans: attempt.spans.map(({ before, after }) => ({ before: select(before), after: select(after) })),
+  };
+}
+
 /** An edit that was attempted, with what its undo still owes. */
 export class AppliedEdit {
   /** For each target, what an undo returns to, and what it may overwrite. */
   private readonly items = new Map<string, Change>();
   /** True: the product cannot know how far the edit or an undo got, so it may take back the same change by others. */
   private isInDoubt: boolean;
+  private readonly attempt: Attempt;
 
   /** @param copy the folder of its copy, if one is listed */
   constructor(
     readonly chosen: ChosenEdit,
-    private readonly attempt: Attempt,
+    whole: Attempt,
     readonly copy: string | undefined,
   ) {
+    const attempt = selectParts(chosen, whole);
+    this.attempt = attempt;
     this.isInDoubt = attempt.report?.isUnconfirmed ?? true;
     for (const [name, change] of listAllChanges(attempt)) {
       // The second client may write between two batches of one collection.
@@ -83,7 +98,8 @@ export class AppliedEdit {
   }
 
   /** @param isListed whether the copy is still there */
-  judgeUndo(attempt: Attempt, isListed: boolean): string[] {
+  judgeUndo(whole: Attempt, isListed: boolean): string[] {
+    const attempt = selectParts(this.chosen, whole);
     const { spans, contested, report } = attempt;
     const [first, last] = [spans[0]?.before ?? new Map(), spans.at(-1)?.after ?? new Map()];
     const isUntouched = (name: string) =>

@@ -17,6 +17,9 @@ export const ELEMENTS = "elements";
 /** The parts that come and go with a collection's first and last entry. */
 export const FRAME = ["type", "expiry"];
 
+/** The part with the highest ID that a stream has lost. It stays when the entry comes back, so it counts only for whole keys. */
+export const LAST_DELETED = "lastDeleted";
+
 /** What the second client writes contains this word, wherever it can. */
 export const THEIRS = "theirs";
 

@@ -7,7 +7,7 @@ import { TEMPORARY_MARK } from "../../../src/systems/redis/permits/imports";
 import type { Random } from "../../support/random";
 import { takeSnapshot } from "../../systems/redis/transfer/snapshot";
 import type { ChosenEdit, Editable } from "../edits/editable";
-import { ELEMENTS, getItem, type Item, listElements, MORTAL, type State, THEIRS } from "../edits/state";
+import { ELEMENTS, getItem, type Item, LAST_DELETED, listElements, MORTAL, type State, THEIRS } from "../edits/state";
 import { type Command, DAY_S, type StoredKey, sendAll, startRedisWorld, times, toKey } from "./redis";
 
 type Choose = Editable["edits"][number];
@@ -81,10 +81,16 @@ async function toItem(client: Redis, name: string, { type, days, value }: Stored
   if (type === "string") return { ...item, value: shorten(value) };
   if (type === "list") return { ...item, [ELEMENTS]: (value as string[]).join(" ") };
   if (type === "set") return { ...item, ...Object.fromEntries((value as string[]).map((one) => [ENTRY + one, ""])) };
-  const stream = value as { entries: [string, unknown][]; groups: unknown; "last-generated-id": string };
+  const stream = value as Record<string, string> & { entries: [string, unknown][] };
   const entries = type === "stream" ? stream.entries : (value as [string, unknown][]);
   for (const [entry, content] of entries) item[ENTRY + entry] = shorten(content);
-  if (type === "stream") return { ...item, groups: JSON.stringify(stream.groups), lastId: stream["last-generated-id"] };
+  if (type === "stream")
+    return {
+      ...item,
+      groups: JSON.stringify(stream.groups),
+      lastId: stream["last-generated-id"],
+      [LAST_DELETED]: stream["max-deleted-entry-id"],
+    };
   if (type !== "hash" || entries.length === 0) return item;
   const fields = entries.map(([field]) => field);
   const ttls = (await client.call("HTTL", toKey(name), "FIELDS", fields.length, ...fields)) as number[];
