@@ -46,7 +46,7 @@ export class MergedLayout implements Layout {
       const occurrence = (occurrences.get(column.name) ?? 0) + 1;
       occurrences.set(column.name, occurrence);
       const identity = `${occurrence} ${column.name}`;
-      const convert = convertDurations(column.type, this.known.get(identity)?.type);
+      const convert = convertDurations(column, this.known.get(identity));
       sources.set(identity, convert ? { ...source, convert } : source);
       if (this.known.has(identity)) return;
       added.push(labelled(column, path));
