@@ -2,6 +2,8 @@ import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, relative, sep } from "node:path";
 import { GENERATED_PARTS, withGeneratedPart } from "../scripts/manual/generated-pages";
+import { median } from "./bench/figures";
+import { readFigures } from "./bench/matrix/saved-figures";
 import { filesEnding } from "./support/files";
 
 const top = join(__dirname, "..");
@@ -54,6 +56,13 @@ describe("the manual", () => {
       assert.equal(content, withGeneratedPart(content, part));
     });
   }
+
+  it("has the median and the worst ratio of the matrix's saved figures, also in the README", () => {
+    const ratios = readFigures().map(({ cpuRatio }) => Number(cpuRatio));
+    const [middle, worst] = [median(ratios), Math.max(...ratios)].map((ratio) => ratio.toFixed(1));
+    const sentence = new RegExp(`In ${ratios.length} comparisons,[^*]*\\*\\*${middle}\\b[^,]*,[^*]*\\*\\*${worst}\\b`);
+    for (const page of ["README.md", "docs/contributing/performance.md"]) assert.match(read(join(top, page)), sentence);
+  });
 
   it("has every setting, with its default, in the table of settings", () => {
     const { contributes } = JSON.parse(read(join(top, "package.json")));

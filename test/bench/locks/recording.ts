@@ -58,6 +58,11 @@ export async function run(options: BenchOptions): Promise<object> {
         onePattern: await judge(plan(60, nameWithNewId)),
         noPattern: await judge(plan(60, nameWithNewWord)),
       }),
+      async unreleased() {
+        const recorded = await record({ ...plan(60, nameWithNewId), releases: false }, "default");
+        await redisCli(server, ["FLUSHALL"]);
+        return recorded;
+      },
       async highestRate() {
         const steps: (Sent & Recorded)[] = [];
         for (let rate = 40_000; ; rate *= 1.5) {

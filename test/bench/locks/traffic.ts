@@ -16,11 +16,13 @@ export interface Traffic {
   readonly rate: number;
   readonly seconds: number;
   nameLock(client: number, hold: number): string;
+  /** false: the locks stay taken, so each needs a new name */
+  readonly releases?: boolean;
 }
 
 export interface Sent {
   readonly commandsPerSecond: number;
-  /** the server's own count of successful releases */
+  /** the server's own count of successful releases, or the locks that were sent to stay */
   readonly trueHolds: number;
   readonly serverMicrosPerCommand: number;
 }
@@ -41,7 +43,10 @@ async function readCounters(server: RedisServer): Promise<{ readonly cpu: number
 }
 
 /** Uses bare sockets, which leave the cores to the server and the recorder. */
-export async function sendTraffic(server: RedisServer, { rate, seconds, nameLock }: Traffic): Promise<Sent> {
+export async function sendTraffic(
+  server: RedisServer,
+  { rate, seconds, nameLock, releases = true }: Traffic,
+): Promise<Sent> {
   const script = (await redisCli(server, ["SCRIPT", "LOAD", RELEASE])).trim();
   const before = await readCounters(server);
   const begin = performance.now();
@@ -54,8 +59,8 @@ export async function sendTraffic(server: RedisServer, { rate, seconds, nameLock
       let request = "";
       for (const end = Math.min(due, holds + MAX_HOLDS_PER_WRITE); holds < end; holds++) {
         const [name, token] = [nameLock(client, holds), holds.toString(16).padStart(32, "a")];
-        request +=
-          encode("SET", name, token, "NX", "PX", "600000") + WORK + encode("EVALSHA", script, "1", name, token);
+        request += encode("SET", name, token, "NX", "PX", "600000") + WORK;
+        if (releases) request += encode("EVALSHA", script, "1", name, token);
       }
       if (!socket.write(request)) await once(socket, "drain");
       await sleep(holds < due ? 0 : 1 + client);
@@ -68,7 +73,7 @@ export async function sendTraffic(server: RedisServer, { rate, seconds, nameLock
   const after = await readCounters(server);
   return {
     commandsPerSecond,
-    trueHolds: after.deletes - before.deletes,
+    trueHolds: releases ? after.deletes - before.deletes : holds,
     serverMicrosPerCommand: tenths(((after.cpu - before.cpu) * 1e6) / (holds * COMMANDS_PER_HOLD)),
   };
 }

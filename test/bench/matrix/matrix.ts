@@ -14,6 +14,7 @@ import { kafkaCells } from "./kafka/cells";
 import { listMongodbCells } from "./mongodb/cells";
 import { type CellFigures, race } from "./race";
 import { redisCells } from "./redis/cells";
+import { saveFigures } from "./saved-figures";
 
 const FAMILIES: readonly Family[] = [
   redisCells,
@@ -26,6 +27,8 @@ const FAMILIES: readonly Family[] = [
 ];
 
 const SMOKE_SCALE = 0.002;
+const ROUNDS = 3;
+const OPTIONS = { scale: { type: "string" }, rounds: { type: "string" }, save: { type: "boolean" } } as const;
 
 /** `hash.count` selects every cell whose name has both words. */
 export const selects = (selector: string, name: string): boolean =>
@@ -38,16 +41,18 @@ function describeCell(name: string, { cpuRatio, sides }: CellFigures): string {
 
 /**
  * Crosses the operations with the kinds of data, each against a peer with the same result.
- * `--scale=0.1` changes the number of items, and `--rounds=1` that of rounds.
+ * `--scale=0.1` changes the number of items, and `--rounds=1` that of rounds. `--save` updates figures.csv.
  */
 export async function run(
   { smoke, parts }: BenchOptions,
   defaultScale = smoke ? SMOKE_SCALE : 1,
   all = FAMILIES,
 ): Promise<object> {
-  const { values } = parseArgs({ options: { scale: { type: "string" }, rounds: { type: "string" } }, strict: false });
+  const { values } = parseArgs({ options: OPTIONS, strict: false });
   const scale = Number(values.scale ?? defaultScale);
-  const rounds = Number(values.rounds ?? (smoke ? 1 : 3));
+  const rounds = Number(values.rounds ?? (smoke ? 1 : ROUNDS));
+  if (values.save && (all !== FAMILIES || scale !== 1 || rounds < ROUNDS))
+    throw new Error(`--save needs cells of the matrix, at their full size and in at least ${ROUNDS} rounds.`);
   const folder = await mkdtemp(join(tmpdir(), "matrix-"));
   const closers: (() => Promise<unknown>)[] = [];
   const context: MatrixContext = {
@@ -73,6 +78,7 @@ export async function run(
           throw new Error(`${name}: ${cause.message}`, { cause });
         });
         console.error(describeCell(name, cells[name]));
+        if (values.save) saveFigures(name, cells[name]);
       }
       await closeAll();
     }
