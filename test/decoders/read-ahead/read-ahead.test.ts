@@ -18,7 +18,7 @@ import { NEVER } from "../../support/session";
 import { countTable } from "../../tables/count-table";
 import { createRandom, writeRandomParquet } from "../../tables/random-parquet";
 import { loadBatchFile, MIXED_FILES } from "../tables/batch-files";
-import { CELLS, DistantFiles, type NumbersShape, writeNumbers } from "./distant-files";
+import { CELLS, DistantFiles, type NumbersShape, type Request, writeNumbers } from "./distant-files";
 
 const MB = 1024 * 1024;
 /** Opening a file asks for its last 64 KB, and for as much behind them. */
@@ -166,11 +166,15 @@ describe("reading a distant table ahead", () => {
 
   for (const how of ["canceled", "left"])
     it(`ends its requests when it is ${how}`, async () => {
-      const server = serveNumbers(3, LARGE);
+      const shape = { ...LARGE, groups: 4 };
+      const server = serveNumbers(2, shape);
+      // These get no response. The others may all have one by the time that a slow reader sees its batch.
+      const isHeld = ({ offset, isBackground }: Request) => isBackground && offset > 12 * MB;
+      server.onRequest = (request) => (isHeld(request) ? new Promise(() => {}) : undefined);
       const stop = new AbortController();
       const reading = (async () => {
         for await (const _ of readBatches(await server.openTable(), { first: 0, columns: [0] }, stop.signal)) {
-          if (![...server.underWay].some(({ isBackground }) => isBackground)) continue;
+          if (![...server.underWay].some(isHeld)) continue;
           if (how === "left") break;
           stop.abort();
         }
@@ -178,10 +182,10 @@ describe("reading a distant table ahead", () => {
       await (how === "left" ? reading : assert.rejects(reading, (error) => hasCode(error, "cancelled")));
       const sent = server.requests.length;
       const left = [...server.underWay].filter(({ isBackground }) => isBackground);
-      assert.ok(left.every(({ signal }) => signal.aborted));
+      assert.ok(left.length > 0 && left.every(({ signal }) => signal.aborted));
       for (let turn = 0; turn < 10; turn++) await nextTurn();
       assert.equal(server.requests.length, sent);
-      assert.ok(server.bytes < 4 * 3 * countRows(LARGE));
+      assert.ok(server.bytes < 4 * 2 * countRows(shape));
     });
 
   it("asks again for a piece that failed before it was needed, and fails if the server stays away", async () => {
