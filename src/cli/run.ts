@@ -65,7 +65,7 @@ export async function run(args: readonly string[], io: Io): Promise<number> {
     if (error instanceof UsageError || error instanceof InvalidOption || hasCode(error, "invalid")) return EXIT.usage;
     if (isFailure(error) && error.misuse) return EXIT.usage;
     noteUnexpected(error);
-    if (mayBeBug(error) && !stopLogging) printDebugHint(terminal);
+    if (mayBeBug(error) && !printsStacks(args, io)) printDebugHint(terminal);
     // An old Node explains no refused connection or missing key.
     const isUnexplained = !isFailure(error) || hasCode(error, "unknown");
     if (isUnexplained && isNodeBefore(MIN_NODE))
