@@ -194,29 +194,37 @@ describe("the processes that are connected to a server", () => {
     assert.equal(programs.describeReader(), "failed (EACCES)");
   });
 
-  it("include the parent of a pool, and not the workers that have inherited its socket", async () => {
+  /** Lists the clients with each reader, while two forked workers hold their parent's socket. */
+  async function listWithPool(afterFork: string) {
     const { command, env } = await python();
     const pool = `import os, socket, sys
 client = socket.create_connection(("127.0.0.1", ${server.port}))
 for _ in range(2):
     if not os.fork(): sys.stdin.read(); os._exit(0)
+${afterFork}
 print("forked", flush=True); sys.stdin.readline()`;
     const parent = spawn(command, ["-c", pool], { env });
     children.push(parent);
     await once(parent.stdout, "data");
     const [lsof, ps] = [onPath("lsof"), onPath("ps")];
+    const lists = [new ProcessList(), ...(lsof && ps ? [new ProcessList(new MacReader({ lsof, ps }))] : [])];
     try {
-      for (const reader of [undefined, ...(lsof && ps ? [new MacReader({ lsof, ps })] : [])]) {
-        const list = new ProcessList(reader);
-        await list.update([{ host: "127.0.0.1", port: server.port }], NEVER);
-        assert.deepEqual(
-          list.processes.map(({ pid }) => pid),
-          [parent.pid],
-        );
-      }
+      for (const list of lists) await list.update([{ host: "127.0.0.1", port: server.port }], NEVER);
+      return { parent: parent.pid, listed: lists.map(({ processes }) => processes.map(({ pid }) => pid)) };
     } finally {
       parent.stdin.end();
+      // The output closes once the workers have ended too, so that no later test finds one.
+      await once(parent, "close");
     }
+  }
+
+  it("include the parent of a pool, and not the workers that have inherited its socket", async () => {
+    const { parent, listed } = await listWithPool("");
+    for (const pids of listed) assert.deepEqual(pids, [parent]);
+  });
+
+  it("include none of the workers that share a socket which their parent has closed", async () => {
+    assert.deepEqual((await listWithPool("client.close()")).listed.flat(), []);
   });
 
   it("are the same with the tools of macOS, and are remembered after their end", async function () {

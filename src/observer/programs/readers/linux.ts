@@ -131,11 +131,14 @@ class ProcessTable {
     return this.parents.get(pid);
   };
 
-  /** The processes with which one may share an inherited socket: its ancestors and its siblings. */
+  /**
+   * The processes with which one may share an inherited socket: its ancestors and its siblings. Siblings with a higher ID
+   * are left out, since the search has already passed them.
+   */
   *listRelatives(pid: number): Generator<void, readonly number[]> {
     const relatives = [...listAncestors(pid, this.getParent)];
     for (const other of this.pids) {
-      if (other !== pid && this.getParent(other) === this.getParent(pid)) relatives.push(other);
+      if (other < pid && this.getParent(other) === this.getParent(pid)) relatives.push(other);
       yield;
     }
     return relatives;
