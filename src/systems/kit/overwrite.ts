@@ -2,7 +2,7 @@ import type { Loss } from "../../core/contract/edit";
 import { knownLoss, NO_LOSS, oldValueLoss, unknownLoss } from "../../core/edits/edit-plan";
 import { size, type Text, text } from "../../core/text";
 
-/** The size of a smaller value says nothing about what is lost. */
+/** The size of a smaller value says nothing about what is lost. From this size on, the edit of a cell always asks. */
 const MIN_NAMED_BYTES = 1024;
 
 export function overwriteLoss(bytes: number): Loss {
