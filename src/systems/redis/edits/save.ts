@@ -18,9 +18,8 @@ import { compareFields, fieldTtlEffects, readKeptTtls, restoreFieldTtls, warnOfD
 import { listJsonChanges } from "./json-changes";
 import { findOnlyChange } from "./list-changes";
 import { mayEvict, remainingTtl } from "./stored";
-import { isOutdated } from "./undo/deleted-entries";
 import { describeEntries } from "./undo/entries";
-import { correctNote, writeNote } from "./undo/notes";
+import { correctNote, isOutdated, writeNote } from "./undo/notes";
 import { findKeyCaveat } from "./undo/permissions";
 import { saveReplaced } from "./undo/whole-keys";
 import { parseValue, type Value } from "./value";

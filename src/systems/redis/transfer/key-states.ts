@@ -12,6 +12,9 @@ import { formatStreamEntry, formatStreamState } from "./stream-line";
 /** TTLs that differ by less are equal. An export reads each at another moment, and the clocks may drift. */
 export const TTL_TOLERANCE_MS = 1_000;
 
+export const isSameTime = (one: number | undefined, other: number | undefined): boolean =>
+  one === undefined || other === undefined ? one === other : Math.abs(one - other) <= TTL_TOLERANCE_MS;
+
 export interface KeyState {
   /** Its position among the keys of the file, from 0. Discarded keys count, too. */
   readonly index: number;

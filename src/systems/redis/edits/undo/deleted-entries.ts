@@ -10,12 +10,10 @@ import { createReader } from "../context";
 import { readStored } from "../stored";
 import { describeElements, undoOfElements } from "./elements";
 import { describeEntries, readWholeContent, undoOfEntries } from "./entries";
-import { correctNote, type Note, toBase64, toExpiry, VOID, writeNote } from "./notes";
+import { type CollectionNote, correctNote, isOutdated, type Note, toBase64, toExpiry, VOID, writeNote } from "./notes";
 import { findEntryCaveat } from "./permissions";
-import { isSameTime } from "./saved-keys";
 import { undoOfStreamEntries } from "./stream-entries";
 
-type DeletionNote = Extract<Note, { kind: "entries" | "elements" }>;
 type Collection = KeyTarget & { readonly type: CollectionType };
 
 /** An entry as it was found. An element's name is its index. */
@@ -71,7 +69,7 @@ export async function deleteSavedEntries(
     if (before) saved.push({ name: entry.name, before });
   }
   const known = new Set(saved.map(({ name, before }) => identify(name, before)));
-  const describe = (all: readonly SavedEntry[]): Promise<DeletionNote> =>
+  const describe = (all: readonly SavedEntry[]): Promise<CollectionNote> =>
     type === "list"
       ? describeElements(
           context,
@@ -82,7 +80,7 @@ export async function deleteSavedEntries(
   const described = await describe(saved);
   const note = { ...described, isEmptied: (await readStored(reader))?.length === saved.length || undefined };
   await writeNote(copy, note, id);
-  let latest: DeletionNote = note;
+  let latest: CollectionNote = note;
   const deleted = await remove(async (found) => {
     const selected = new Map<FoundEntry, SavedEntry>();
     for (const entry of found) {
@@ -111,17 +109,7 @@ export async function deleteSavedEntries(
   return deleted;
 }
 
-/** Whether another client has changed an expiry, or emptied the key, since a note of the same entries was written. */
-export function isOutdated(note: DeletionNote, latest: DeletionNote): boolean {
-  const listExpiries = (one: DeletionNote) => [one, ...(one.kind === "entries" ? one.entries : [])];
-  const now = listExpiries(latest);
-  return (
-    note.isEmptied !== latest.isEmptied ||
-    listExpiries(note).some(({ expiresAt }, at) => !isSameTime(expiresAt, now[at]?.expiresAt))
-  );
-}
-
-function selectDeleted(note: DeletionNote, deleted: readonly FoundEntry[]): Note {
+function selectDeleted(note: CollectionNote, deleted: readonly FoundEntry[]): Note {
   if (note.kind === "entries") {
     const names = new Set(deleted.map(({ name }) => toBase64(name)));
     return { ...note, entries: note.entries.filter(({ name }) => names.has(name)) };

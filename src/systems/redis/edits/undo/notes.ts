@@ -5,6 +5,7 @@ import { getOrCreate } from "../../../../core/collections/group-by";
 import type { SavedEdit, UndoCopy } from "../../../../core/contract/undo";
 import { readChanges } from "../../../kit/undo";
 import type { KeyTarget } from "../../keys/target";
+import { isSameTime } from "../../transfer/key-states";
 
 /** Bytes as Base64. */
 const bytes = v.string();
@@ -70,6 +71,7 @@ const noteSchema = v.variant("kind", [
 
 export type Note = v.InferOutput<typeof noteSchema>;
 export type NoteOf<Kind extends Note["kind"]> = Extract<Note, { kind: Kind }>;
+export type CollectionNote = NoteOf<"entries" | "elements">;
 export type NotedEntry = v.InferOutput<typeof entrySchema>;
 export type NotedElement = v.InferOutput<typeof elementSchema>;
 
@@ -85,6 +87,16 @@ export const writeNote = async (copy: UndoCopy | undefined, note: Note, id = 0):
  */
 export const correctNote = (...noted: Parameters<typeof writeNote>): Promise<void> =>
   writeNote(...noted).catch(() => {});
+
+/** Whether another client has changed an expiry, or emptied the key, since a note of the same entries was written. */
+export function isOutdated(note: CollectionNote, latest: CollectionNote): boolean {
+  const listExpiries = (one: CollectionNote) => [one, ...(one.kind === "entries" ? one.entries : [])];
+  const now = listExpiries(latest);
+  return (
+    note.isEmptied !== latest.isEmptied ||
+    listExpiries(note).some(({ expiresAt }, at) => !isSameTime(expiresAt, now[at]?.expiresAt))
+  );
+}
 
 /** The notes that still hold, by their IDs. */
 export function readNotes(saved: SavedEdit): ReadonlyMap<number, Note> {

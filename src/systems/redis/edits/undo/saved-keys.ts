@@ -13,13 +13,7 @@ import type { RedisEditContext } from "../../keys/edit-context";
 import { MEASURE_MEMORY } from "../../keys/summaries";
 import type { NamedKey } from "../../keys/target";
 import { KeyExport } from "../../transfer/key-export";
-import {
-  type KeyState,
-  type SavedState,
-  SavedStates,
-  TTL_TOLERANCE_MS,
-  visitKeyStates,
-} from "../../transfer/key-states";
+import { isSameTime, type KeyState, type SavedState, SavedStates, visitKeyStates } from "../../transfer/key-states";
 import { askEach } from "../context";
 import { findKeyCaveat, type KeyReturn } from "./permissions";
 
@@ -179,6 +173,3 @@ export class SavedKeys {
 /** A value includes the times to live of its fields. Those of both states must count from the same moment. */
 export const hasSavedValue = ({ digest, fieldTtls = [] }: SavedState, now: SavedState): boolean =>
   digest === now.digest && fieldTtls.every((ttl, at) => isSameTime(ttl, now.fieldTtls?.[at]));
-
-export const isSameTime = (one: number | undefined, other: number | undefined): boolean =>
-  one === undefined || other === undefined ? one === other : Math.abs(one - other) <= TTL_TOLERANCE_MS;

@@ -12,7 +12,7 @@ import { damagedCopy } from "../../../kit/undo";
 import type { RedisEditContext } from "../../keys/edit-context";
 import { type KeyTarget, listDatabaseNames, type NamedKey } from "../../keys/target";
 import { formatElement, formatKeyLine, toLineType } from "../../transfer/key-line";
-import { type KeyState, visitKeyStates } from "../../transfer/key-states";
+import { isSameTime, type KeyState, visitKeyStates } from "../../transfer/key-states";
 import { formatBytes } from "../../values/byte-text";
 import { shortestScore } from "../../values/entry-target";
 import { scoreText } from "../../values/json-text";
@@ -20,7 +20,7 @@ import type { Value } from "../value";
 import { LeftAlone } from "./left-alone";
 import { correctNote, fromBase64, type NoteOf, VOID, writeNote } from "./notes";
 import { hasExpired, type ListedKey, listSavedKeys, putBack, selectFree, warnOfReturn } from "./put-back";
-import { hasSavedValue, isSameTime, SavedKeys, toInput } from "./saved-keys";
+import { hasSavedValue, SavedKeys, toInput } from "./saved-keys";
 import { readKeyNow, type Swap, swapKey } from "./swap-key";
 
 type Draft = EditDraft<RedisEditContext>;
