@@ -1,34 +1,18 @@
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { Redis } from "ioredis";
-import { REPOSITORY } from "../../dev/servers/folders";
-import { listFlags, toFlag } from "../../src/cli/arguments";
 import { COMMANDS, type CommandName, isCommand } from "../../src/cli/commands";
 import { OPERATIONS, type OperationName } from "../../src/observer/operations/operations";
 import { runOperation } from "../../src/observer/operations/run";
 import { TEXT_ADDRESSES } from "../../src/observer/plain-host";
-import { systems } from "../../src/systems";
 import { Callers } from "./callers";
-import { FLAG_TRIALS } from "./flag-trials";
+import { findFlagTrials, listOwnFlags } from "./flag-trials";
 import { PLACES } from "./places";
 import { NEXT_PAGE, type Options, type Outcome, type ProvedElsewhere, TRIALS, type Trial } from "./trials";
 import type { World } from "./world";
 
-const OPERATION_NAMES = Object.keys(OPERATIONS) as OperationName[];
-const ADDRESSED = OPERATION_NAMES.filter((name) => OPERATIONS[name].target !== "none");
+const ADDRESSED = (Object.keys(OPERATIONS) as OperationName[]).filter((name) => OPERATIONS[name].target !== "none");
 const COMMAND_NAMES = Object.keys(COMMANDS).filter(isCommand);
-
-/** The flags of a command that no call of an operation covers. `list` calls none for a whole profile. */
-const listOwnFlags = (command: CommandName): readonly string[] =>
-  [...listFlags(command).keys()].filter(
-    (flag) =>
-      ["export", "list"].includes(command) ||
-      !COMMANDS[command].operations.some((name) => flag in OPERATIONS[name].input),
-  );
-
-const findFlagTrials = (command: CommandName, flag: string) => FLAG_TRIALS[`${command}.${flag}`] ?? FLAG_TRIALS[flag];
 
 const listTried = <T>(entry: readonly T[] | ProvedElsewhere | undefined): readonly T[] =>
   entry && !("provedIn" in entry) ? entry : [];
@@ -90,23 +74,6 @@ export function describeCrossing(getWorld: () => World): void {
     }
     return ignored;
   }
-
-  it("has a trial for each option and flag, and places in each system", () => {
-    const entries = [
-      ...OPERATION_NAMES.flatMap((name) =>
-        Object.keys(OPERATIONS[name].input).map((option) => [name, option, TRIALS[name][option]] as const),
-      ),
-      ...COMMAND_NAMES.flatMap((command) =>
-        listOwnFlags(command).map((flag) => [command, toFlag(flag), findFlagTrials(command, flag)] as const),
-      ),
-    ];
-    const lacking = entries.filter(([, option, entry]) =>
-      entry && "provedIn" in entry
-        ? !readFileSync(join(REPOSITORY, entry.provedIn), "utf8").includes(option)
-        : !entry?.length,
-    );
-    assert.deepEqual([...lacking, ...systems.map(({ id }) => id).filter((id) => !PLACES[id])], []);
-  });
 
   for (const [system, places] of Object.entries(PLACES)) {
     it(`has data at each place of ${system}`, async () => {

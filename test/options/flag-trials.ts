@@ -1,4 +1,7 @@
 // The flags that no operation has, and all those of `export` and `import`.
+import { listFlags } from "../../src/cli/arguments";
+import { COMMANDS, type CommandName } from "../../src/cli/commands";
+import { OPERATIONS } from "../../src/observer/operations/operations";
 import type { Outcome, ProvedElsewhere } from "./trials";
 import { NAME } from "./world";
 
@@ -19,12 +22,13 @@ const IN_CLI_TEST = { provedIn: "test/cli/cli.servers.ts" };
 const IN_BASELINE_TEST = { provedIn: "test/cli/baseline.servers.ts" };
 
 /** By the flag's name in the API's spelling, or by `command.flag`, which comes first. */
-export const FLAG_TRIALS: FlagTrials = {
+const FLAG_TRIALS: FlagTrials = {
   json: [{ flags: ["--json"] }],
   jsonl: [narrow("--jsonl")],
   raw: [{ flags: ["--raw"], beside: ["--json"] }],
   system: [{ flags: ["--system", "memcached"] }],
   profiles: { provedIn: "test/cli/transfer.servers.ts" },
+  allowRelay: { provedIn: "test/connections/dialer/containers/relay.servers.ts" },
   timeout: IN_CLI_TEST,
   for: IN_CLI_TEST,
   check: IN_CLI_TEST,
@@ -68,3 +72,14 @@ export const FLAG_TRIALS: FlagTrials = {
   "import.resumeAt": [{ flags: ["--resume-at", "1_2"] }],
   "import.as": [{ flags: ["--as", "lines"] }],
 };
+
+/** The flags of a command that no call of an operation covers. `list` calls none for a whole profile. */
+export const listOwnFlags = (command: CommandName): readonly string[] =>
+  [...listFlags(command).keys()].filter(
+    (flag) =>
+      ["export", "list"].includes(command) ||
+      !COMMANDS[command].operations.some((name) => flag in OPERATIONS[name].input),
+  );
+
+export const findFlagTrials = (command: CommandName, flag: string) =>
+  FLAG_TRIALS[`${command}.${flag}`] ?? FLAG_TRIALS[flag];

@@ -62,6 +62,8 @@ const CONDITIONS = {
   ],
   to: [narrow(Date.UTC(2000, 0)), narrow({ offset: 0 }), narrow(Date.UTC(2000, 0), { entries: true })],
   allowTrace: [allowTrace],
+  // No profile has a Spark, so each place must refuse. test/spark/ has the results.
+  engine: [{ value: "spark" }],
 };
 
 export const TRIALS: Readonly<Record<OperationName, Readonly<Record<string, readonly Trial[] | ProvedElsewhere>>>> = {
