@@ -118,10 +118,22 @@ export class TreeView {
     if (before === undefined) throw new Error(`${path.join(" › ")} cannot be expanded.`);
     const click = async () => (await this.row(...path)).locator(".monaco-tl-twistie").click();
     const what = `${open ? "expanding" : "collapsing"} ${path.join(" › ")}`;
-    if (before !== open) await repeatUntil(what, click, async () => (await state()) === open);
-    // The progress bar starts some time after the click, so its absence does not mean that the children are there.
-    if (open) await eventually(`the children of ${path.join(" › ")}`, () => this.showsChildren(path));
+    const isDone = async () => (await state()) === open && (!open || (await this.staysExpanded(path)));
+    if (before !== open || !(await isDone())) await repeatUntil(what, click, isDone);
     await this.idle();
+  }
+
+  /**
+   * Waits for the children of an expanded row, since the progress bar starts only some time after the click. Returns false
+   * if VS Code collapses the row instead, as it does at the end of a repaint above it that began before the click.
+   */
+  private async staysExpanded(path: readonly string[]): Promise<boolean> {
+    let hasChildren = false;
+    await eventually(`the children of ${path.join(" › ")}`, async () => {
+      hasChildren = await this.showsChildren(path);
+      return hasChildren || !(await this.find(path)).expanded;
+    });
+    return hasChildren;
   }
 
   /** Whether the row's first child is painted, or would be below the visible part. */
