@@ -2,10 +2,11 @@ import { encodeUtf8 } from "../../core/bytes";
 import type { Entry, LockName, LockReads, LockSettings } from "../../core/contract/locks";
 import { globber } from "../../core/names/matcher";
 import { type Text, text } from "../../core/text";
-import { binary, bytesOfBinary, type Convention, decimal, type Reads } from "./convention";
+import { binary, bytesOfBinary, type Convention, decimal, type Reads, wholeString } from "./convention";
 import { CONVENTIONS, fallback, identifyLock, ownConventions, recogniseAmong } from "./conventions";
 import { bullmqQueue } from "./conventions/job-locks";
 import { redissonPermits } from "./conventions/redisson";
+import { anyRedlock } from "./conventions/string-locks";
 import { formatLockId, trackedKey } from "./identity";
 import { isSideEntry, PassedNames } from "./scan-filter";
 import type { Confidence } from "./snapshot";
@@ -155,8 +156,10 @@ export class Tracker {
     }
     const order = before && before !== fallback(this.masters) ? [before, ...this.conventions] : this.conventions;
     for (const entries of read) {
-      const found = recogniseAmong(order, lock.name, entries, (by, { confidence }) => this.fits(by, confidence));
-      if (!found) continue;
+      const first = recogniseAmong(order, lock.name, entries, (by, { confidence }) => this.fits(by, confidence));
+      if (!first) continue;
+      const found =
+        (isQuorumToken(first.by, lock.name, read) && recogniseAmong([anyRedlock], lock.name, entries)) || first;
       lock.by = found.by;
       lock.confidence = isDeclared(lock) ? "pattern" : found.recognised.confidence;
       lock.isLibraryGuess = found.recognised.confidence === "guess";
@@ -224,3 +227,13 @@ export const asRequest = ({ name, bytes, database }: Tracked, { entries, channel
   entries: entries.map((entry) => ({ ...entry, key: entry.key === name ? bytes : bytesOfBinary(entry.key) })),
   ...(channels ? { channels: channels.map(bytesOfBinary) } : {}),
 });
+
+/**
+ * Whether several masters have the same token, although its library makes a new one for each hold on a single server.
+ * The token then belongs to a quorum lock, and has that library's shape by chance, as one in 2,600 of node-redlock's do.
+ */
+function isQuorumToken(by: Convention, name: string, read: readonly ReadonlyMap<string, Entry>[]): boolean {
+  if (by.quorum || !by.hasTokenPerHold) return false;
+  const tokens = read.flatMap((entries) => wholeString(entries.get(name)) ?? []);
+  return new Set(tokens).size < tokens.length;
+}

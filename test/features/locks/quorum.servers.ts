@@ -61,6 +61,14 @@ describe("the quorum of locks on five real masters", () => {
     });
   }
 
+  it("is counted even if the random token looks like one of redis-py", async () => {
+    // node-redlock has written this token. It is also a version 1 UUID of the year 2069.
+    const token = "4132a0c15f7a1221830d9755226e3a44";
+    for (const server of at(0, 1, 2)) await redisCli(server, ["SET", "q", token, "PX", "600000"]);
+    const status = await watching.see("q");
+    assert.deepEqual([status.state, status.quorum?.have, holdersOf(status)], ["fragile", 3, [token]]);
+  });
+
   it("is fragile while two masters are frozen, and waits for them but once", async () => {
     const redlock = redlock5(five);
     const { value } = await redlock.acquire("q", 600_000);
