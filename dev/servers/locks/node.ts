@@ -36,6 +36,24 @@ function disconnect(clients: readonly Redis[]): void {
   for (const client of clients) client.disconnect();
 }
 
+/** The private method with which node-redlock 4 and 5 make a token. */
+interface TokenMaker {
+  _random(): string;
+}
+
+/**
+ * Makes node-redlock skip the tokens that could be a version 1 UUID. One in 2,600 passes for redis-py's, so a test that
+ * expects node-redlock would fail by chance.
+ */
+function skipUuid1Tokens(redlock: TokenMaker): void {
+  const random = redlock._random.bind(redlock);
+  redlock._random = () => {
+    let token = random();
+    while (token[12] === "1") token = random();
+    return token;
+  };
+}
+
 /** The part of node-redlock 5 that is used here; its package does not export its types correctly. */
 export interface Redlock5 {
   acquire(names: readonly string[], ms: number, settings?: object): Promise<Lock5>;
@@ -51,9 +69,10 @@ export interface Lock5 {
 /** node-redlock 5 over these masters. */
 export function redlock5(servers: readonly RedisServer[]): NodeHolder {
   const clients = clientsOf(servers);
-  const { default: Redlock }: { default: new (clients: readonly Redis[], settings: object) => Redlock5 } =
+  const { default: Redlock }: { default: new (clients: readonly Redis[], settings: object) => Redlock5 & TokenMaker } =
     require("redlock");
   const redlock = new Redlock(clients, { retryCount: 0 });
+  skipUuid1Tokens(redlock);
   return {
     async acquire(name, ms) {
       let lock = await redlock.acquire([name], ms);
@@ -72,7 +91,7 @@ export function redlock5(servers: readonly RedisServer[]): NodeHolder {
 }
 
 /** The part of node-redlock 4 that is used here; it has no types. */
-interface Redlock4 {
+interface Redlock4 extends TokenMaker {
   lock(name: string, ms: number): Promise<Lock4>;
   on(event: "clientError", listener: () => void): void;
 }
@@ -87,6 +106,7 @@ export function redlock4(servers: readonly RedisServer[]): NodeHolder {
   const clients = clientsOf(servers);
   const Redlock4: new (clients: readonly Redis[], options: object) => Redlock4 = require("redlock-4");
   const redlock = new Redlock4(clients, { retryCount: 0 });
+  skipUuid1Tokens(redlock);
   redlock.on("clientError", () => {});
   return {
     async acquire(name, ms) {
