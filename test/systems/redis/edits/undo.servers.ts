@@ -561,6 +561,33 @@ describe("the undo of Redis edits", () => {
         assert.deepEqual(await client.lrange("l", 0, -1), before);
       });
 
+    for (const [elements, index] of [
+      [["a"], "0"],
+      [["a", "b", "c"], "0"],
+      [["a", "b", "c"], "1"],
+      [["a", "b", "c"], "2"],
+    ] as const)
+      it(`keeps the order after a push at any moment of deleting element ${index} of ${elements}`, async () => {
+        for (let moment = 0, isLast = false; !isLast; moment++) {
+          await client
+            .multi()
+            .del("l")
+            .rpush("l", ...elements)
+            .exec();
+          const plan = await editor.plan("deleteEntry", await entries("l", index));
+          let requests = 0;
+          tunnel.onRequest = (request) => {
+            if (requests++ !== moment) return undefined;
+            isLast = request.includes("\r\nEXEC\r\n");
+            return client.lpush("l", "theirs");
+          };
+          const outcome = await apply(plan);
+          tunnel.onRequest = () => {};
+          await applyUndoOf(outcome);
+          assert.deepEqual(await client.lrange("l", 0, -1), ["theirs", ...elements], `before request ${moment}`);
+        }
+      });
+
     it("does not take the twin of a changed element that a worker has popped", async () => {
       await client.rpush("k", "charge:17", "ping", ...series("job", 6), "noop", "ping");
       const outcome = await edit("changeEntry", await entries("k", "0"), { value: "noop" });

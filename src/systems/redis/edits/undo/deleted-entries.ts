@@ -69,14 +69,18 @@ export async function deleteSavedEntries(
     if (before) saved.push({ name: entry.name, before });
   }
   const known = new Set(saved.map(({ name, before }) => identify(name, before)));
-  const describe = (all: readonly SavedEntry[]): Promise<CollectionNote> =>
-    type === "list"
-      ? describeElements(
-          context,
-          collection,
-          all.map(({ name, before }) => ({ index: Number(`${name}`), content: before })),
-        )
-      : describeEntries(context, collection, type, all);
+  /** A note of all elements with their neighbors. Those are not read again, since a busy list leaves little time. */
+  let withNeighbors: CollectionNote | undefined;
+  const describe = async (present: readonly SavedEntry[]): Promise<CollectionNote> => {
+    if (type !== "list") return describeEntries(context, collection, type, saved);
+    // An element that stays is a new neighbor.
+    const isAll = present.length === saved.length;
+    if (isAll && withNeighbors) return { ...withNeighbors, expiresAt: toExpiry(await reader.length("PTTL")) };
+    const elements = present.map(({ name, before }) => ({ index: Number(`${name}`), content: before }));
+    const { note, hasNeighbors } = await describeElements(context, collection, elements);
+    if (isAll && hasNeighbors) withNeighbors = note;
+    return note;
+  };
   const described = await describe(saved);
   const note = { ...described, isEmptied: (await readStored(reader))?.length === saved.length || undefined };
   await writeNote(copy, note, id);
@@ -89,15 +93,8 @@ export async function deleteSavedEntries(
         selected.set(entry, { name: entry.name, before: whole });
     }
     if (type === "stream") return [...selected.keys()];
-    // An element that stays is a new neighbor. Known ones are not read again, since a busy list leaves little time.
-    const knowsNeighbors = type === "list" && selected.size === saved.length && !note.isEmptied;
     // Another client may have set an expiry, or removed the other entries, since the note was written.
-    const [now, stored] = await Promise.all([
-      knowsNeighbors
-        ? reader.length("PTTL").then((ttl) => ({ ...note, expiresAt: toExpiry(ttl) }))
-        : describe(type === "list" ? [...selected.values()] : saved),
-      readStored(reader),
-    ]);
+    const [now, stored] = await Promise.all([describe([...selected.values()]), readStored(reader)]);
     latest = { ...now, isEmptied: stored?.length === selected.size || undefined };
     return [...selected.keys()];
   }).catch(async (error: unknown) => {

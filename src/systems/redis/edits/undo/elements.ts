@@ -61,12 +61,18 @@ export const undoOfElements = (indexes: readonly number[], bytes: number): UndoN
     ? noUndo(text("Putting so many elements back into so long a list would block the server."))
     : undoOfEntries(bytes);
 
+export interface DescribedElements {
+  readonly note: NoteOf<"elements">;
+  /** False if the list has no other element, or has shifted since these were found, so that the neighbors are wrong. */
+  readonly hasNeighbors: boolean;
+}
+
 /** Reads the neighbors of elements that are about to be deleted. The note has the elements in the order of the list. */
 export async function describeElements(
   context: RedisEditContext,
   target: KeyTarget,
   deleted: readonly DeletedElement[],
-): Promise<NoteOf<"elements">> {
+): Promise<DescribedElements> {
   const reader = createReader(context, target);
   const sorted = deleted.toSorted((one, other) => one.index - other.index);
   const indexes = new Set(sorted.map(({ index }) => index));
@@ -83,7 +89,7 @@ export async function describeElements(
       }
       return neighbors;
     });
-  return {
+  const note: NoteOf<"elements"> = {
     kind: "elements",
     db: target.db,
     key: toBase64(target.key),
@@ -97,6 +103,8 @@ export async function describeElements(
       twins: window.find(computeVersion(content)).filter((at) => !indexes.has(at)).length,
     })),
   };
+  const isInPlace = sorted.every(({ index, content }) => window.versionAt(index) === computeVersion(content));
+  return { note, hasNeighbors: isInPlace && note.length > 0 };
 }
 
 interface Placement {

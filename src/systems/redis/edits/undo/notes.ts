@@ -1,4 +1,5 @@
 // What Redis' edits note in their copy. This is stored data: a change must still read what released versions have written.
+import { isDeepStrictEqual } from "node:util";
 import * as v from "valibot";
 import { type Address, child, root } from "../../../../core/address";
 import { getOrCreate } from "../../../../core/collections/group-by";
@@ -88,12 +89,14 @@ export const writeNote = async (copy: UndoCopy | undefined, note: Note, id = 0):
 export const correctNote = (...noted: Parameters<typeof writeNote>): Promise<void> =>
   writeNote(...noted).catch(() => {});
 
-/** Whether another client has changed an expiry, or emptied the key, since a note of the same entries was written. */
+/** Whether another client has changed an expiry or a list's neighbors, or emptied the key, since the note was written. */
 export function isOutdated(note: CollectionNote, latest: CollectionNote): boolean {
   const listExpiries = (one: CollectionNote) => [one, ...(one.kind === "entries" ? one.entries : [])];
+  const listElements = (one: CollectionNote) => (one.kind === "elements" ? one.elements : []);
   const now = listExpiries(latest);
   return (
     note.isEmptied !== latest.isEmptied ||
+    !isDeepStrictEqual(listElements(note), listElements(latest)) ||
     listExpiries(note).some(({ expiresAt }, at) => !isSameTime(expiresAt, now[at]?.expiresAt))
   );
 }
