@@ -12,7 +12,7 @@ import type { ComposeProject } from "../../support/containers/compose";
 import { formatSections, readGroupPage } from "../../support/containers/page-text";
 import { openProjectWindow, type ProjectWindow } from "../../support/containers/project-window";
 import { type Language, produce, startWorkersProject, type WorkerService } from "../../support/containers/workers";
-import { eventually } from "../../support/eventually";
+import { eventually, TIMEOUT_MS } from "../../support/eventually";
 import { NEVER } from "../../support/session";
 
 const LANGUAGES: readonly Language[] = ["Python", "Node"];
@@ -83,7 +83,8 @@ describe("workers in containers, each beside a healthy twin", () => {
           name: `${trouble}_${language.toLowerCase()}`,
           language,
           more,
-          sessionMs: trouble === "pause" ? 20_000 : undefined,
+          // A paused member must outlast the test: once the broker has dropped it, its twin catches up.
+          sessionMs: trouble === "pause" ? 2 * TIMEOUT_MS : undefined,
         }),
       ),
     );

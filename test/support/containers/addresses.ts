@@ -1,5 +1,5 @@
-// Makes the containers' own addresses unreachable from the tests, as they are with Docker Desktop. Published ports and
-// the traffic between containers still work.
+// Controls the addresses on the containers' networks. It can make them unreachable from the tests, as they are with
+// Docker Desktop. Published ports and the traffic between containers still work then.
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import type { Socket } from "node:net";
 import { CONTAINER_RANGE } from "../../../dev/containers/configuration";
@@ -14,7 +14,10 @@ import { assertBesideEngine } from "../../../dev/containers/namespace";
 export type AddressAccess = "direct" | "desktop" | "firewall";
 
 interface Bridge {
+  readonly ifindex: number;
   readonly ifname: string;
+  /** Its MAC address. */
+  readonly address: string;
   readonly addr_info: readonly { readonly local: string; readonly prefixlen: number }[];
 }
 
@@ -26,6 +29,8 @@ let current: AddressAccess = "direct";
 let monitor: ChildProcess | undefined;
 /** The address of each hidden bridge, such as `10.89.0.1/24`, by the bridge's name. */
 const hidden = new Map<string, string>();
+/** The indexes of the bridges that keep their MAC address. A network that is created again gets a new index. */
+const pinned = new Set<number>();
 
 const run = (program: string, words: string): string =>
   execFileSync(program, words.split(" "), { encoding: "utf8", stdio: "pipe" });
@@ -60,6 +65,17 @@ export function hideBridges(): void {
       // Podman's gateway is the first address of its network.
       `route add ${local.replace(/\d+$/, (last) => `${Number(last) - 1}`)}/${prefixlen} dev ${ifname}`,
     ]);
+  }
+}
+
+/**
+ * Makes each bridge keep its MAC address. With Netavark 1.4, it takes the lowest one of its containers. After each
+ * change, the others cannot reach their gateway or resolve a name for up to a minute.
+ */
+export function pinMacAddresses(): void {
+  for (const { ifindex, ifname, address } of listBridges()) {
+    if (!pinned.has(ifindex)) changeBridge(ifname, [`link set dev ${ifname} address ${address}`]);
+    pinned.add(ifindex);
   }
 }
 

@@ -7,7 +7,7 @@ import { resolveImage } from "../../../dev/containers/images";
 import { loadImages } from "../../../dev/containers/load-images";
 import { assertBesideEngine } from "../../../dev/containers/namespace";
 import { START_TIMEOUT_MS } from "../../../dev/servers/process";
-import { hideBridges } from "./addresses";
+import { hideBridges, pinMacAddresses } from "./addresses";
 
 /** Each look at a log starts Compose, which takes processor time from the starting server. */
 const LOG_POLL_MS = 1_000;
@@ -46,6 +46,7 @@ export class ComposeProject {
   /** Runs any command of Docker Compose in the folder, and returns its stdout. */
   async compose(...args: readonly string[]): Promise<string> {
     const output = await runClient("docker-compose", args, this.folder);
+    pinMacAddresses();
     hideBridges();
     return output;
   }
