@@ -36,9 +36,7 @@ describe("data files as tables", () => {
   after(() => workbench?.close());
 
   const open = async (name: string) => {
-    await workbench.openFilePicker();
-    await workbench.quickInput.type(name);
-    await workbench.quickInput.pick(name);
+    await workbench.openFile(WORKSPACE, name);
     await eventually(
       `the tab ${name}`,
       () => workbench.activeTab(),

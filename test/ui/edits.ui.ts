@@ -104,8 +104,7 @@ describe("edits in the workbench", () => {
   it("uploads what is dropped onto a directory", async () => {
     writeFileSync(join(WORKSPACE, "returns.csv"), "3,4\n");
     const { page, quickInput } = workbench;
-    await workbench.openFilePicker();
-    await quickInput.pick("returns.csv", "returns.csv");
+    await workbench.openFile(WORKSPACE, "returns.csv");
     const tab = page.locator('.tabs-container .tab[data-resource-name="returns.csv"]');
     await tab.dragTo(await view.row("shop", TOP));
     assert.doesNotMatch(await workbench.dialog("Show Details"), /hidden file/);

@@ -103,8 +103,7 @@ describe("every kind of table", () => {
     file: {
       ...ofRides(RIDES),
       async open() {
-        await workbench.openFilePicker();
-        await workbench.quickInput.pick("rides.jsonl", "rides.jsonl");
+        await workbench.openFile(WORKSPACE, "rides.jsonl");
       },
     },
     jobs: {

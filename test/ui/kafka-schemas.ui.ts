@@ -107,8 +107,7 @@ describe("schema files in the workbench", () => {
 
   it("offers that in a records file too, which can then be produced", async () => {
     await workbench.runCommand("Notifications: Clear All Notifications");
-    await workbench.openFilePicker();
-    await workbench.quickInput.pick("stops.kafka.json", "stops.kafka.json");
+    await workbench.openFile(WORKSPACE, "stops.kafka.json");
     await findLens("Select Connection…").click();
     await findLens("Register a Schema for depots…").waitFor();
     await workbench.picture("schemas-offer");
@@ -129,8 +128,7 @@ describe("schema files in the workbench", () => {
       await fetch(`${url}/subjects/${TICKETS}-${name}/versions`, { method: "POST", headers, body });
     }
     await workbench.runCommand("Notifications: Clear All Notifications");
-    await workbench.openFilePicker();
-    await quickInput.pick("tickets.kafka.json", "tickets.kafka.json");
+    await workbench.openFile(WORKSPACE, "tickets.kafka.json");
     await findLens("Produce All 3 Records…").click();
     await quickInput.asks("Line 4 fits several types. Your choice is written into its “format”.");
     await workbench.picture("schemas-type");
@@ -158,8 +156,7 @@ describe("schema files in the workbench", () => {
     const headers = { "content-type": "application/json" };
     await fetch(`${url}/config`, { method: "PUT", headers, body: '{"compatibility":"BACKWARD"}' });
     await workbench.runCommand("Notifications: Clear All Notifications");
-    await workbench.openFilePicker();
-    await quickInput.pick("address.avsc", "address.avsc");
+    await workbench.openFile(WORKSPACE, "address.avsc");
     await replaceText("shop.Address", avsc("shop.Address", { city: "string", zip: "int" }));
     await findLine("zip").click({ button: "right" });
     await page.getByRole("menuitem", { name: "Check Against Registry…" }).hover();

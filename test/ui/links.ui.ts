@@ -37,11 +37,7 @@ describe("links in logs and terminals", () => {
 
   after(() => workbench?.close());
 
-  const log = async () => {
-    await workbench.openFilePicker();
-    await workbench.quickInput.type("app.log");
-    await workbench.quickInput.pick("app.log");
-  };
+  const log = () => workbench.openFile(WORKSPACE, "app.log");
   const inLog = async (text: string) => {
     const link = workbench.page.locator(".view-line .detected-link", { hasText: text }).first();
     await link.waitFor();

@@ -77,9 +77,7 @@ describe("records files in the workbench", () => {
   const lens = (hasText: string) => inEditor(".codelens-decoration:visible a").filter({ hasText });
 
   async function open(name: string, content: string): Promise<void> {
-    await workbench.leaveSidebar();
-    await workbench.execute("workbench.action.quickOpen", name);
-    await workbench.quickInput.pick(name);
+    await workbench.openFile(WORKSPACE, name);
     await workbench.editorText(content);
   }
 

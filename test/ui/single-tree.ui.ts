@@ -114,10 +114,7 @@ describe("the default sidebar", () => {
   });
 
   it("uploads a dropped file", async () => {
-    await workbench.leaveSidebar();
-    // A name would be looked up in the cached list of files, which an earlier test file may have left.
-    await workbench.execute("workbench.action.quickOpen", join(WORKSPACE, "dropped.txt"));
-    await workbench.quickInput.pick("dropped.txt");
+    await workbench.openFile(WORKSPACE, "dropped.txt");
     await workbench.page.locator(".tab", { hasText: "dropped.txt" }).dragTo(await view.row("HDFS", TOP));
     await workbench.dialog("Upload");
     await view.find(["HDFS", TOP, "dropped.txt"]);

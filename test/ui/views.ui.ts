@@ -78,8 +78,7 @@ describe("the separate views of the sidebar", () => {
 
   it("leave the palette's Clear Filter and Refresh to a data file that has the focus", async () => {
     writeFileSync(join(WORKSPACE, "teas.csv"), "name,price\nsencha,4\nassam,3\n");
-    await workbench.openFilePicker();
-    await workbench.quickInput.pick("teas.csv", "teas.csv");
+    await workbench.openFile(WORKSPACE, "teas.csv");
     await workbench.editorText("sencha");
     await workbench.runCommand("Cluster Observer: Open as Table");
     const frame = workbench.panelFrame();

@@ -44,6 +44,7 @@ consumer.subscribe({ topic: "parcels" }).then(() => consumer.run({ eachMessage: 
 /** It needs a window with a debugger, and a Kafka that it can wipe. No step refreshes anything. */
 describe("a working day with the default settings", () => {
   let dir: string;
+  let folder: string;
   let redis: RedisStart;
   let kafka: KafkaStart;
   let workbench: OpenedWorkbench;
@@ -84,7 +85,7 @@ describe("a working day with the default settings", () => {
     dir = mkdtempSync(join(tmpdir(), "co-day-"));
     redis = { libs: LIBS, dir: join(dir, "redis"), port: await freePort() };
     kafka = { libs: LIBS, dir: join(dir, "kafka"), port: await freePort(), controllerPort: await freePort() };
-    const folder = join(dir, "depot");
+    folder = join(dir, "depot");
     const launch = {
       name: "labels",
       type: "node",
@@ -126,9 +127,7 @@ describe("a working day with the default settings", () => {
     await rowSays("Kafka", /^not running/);
     await workbench.picture("day-not-running");
     // The Overview polls by itself, so the tree must do without it.
-    await workbench.openFilePicker();
-    await workbench.quickInput.type("test.kafka.json");
-    await workbench.quickInput.pick("test.kafka.json");
+    await workbench.openFile(folder, "test.kafka.json");
     await workbench.editorText("parcels");
   }
 

@@ -78,9 +78,7 @@ describe("values that their writer meant in another way than they look", () => {
   });
 
   it("shows a value of a data file that could not be compared", async () => {
-    await workbench.openFilePicker();
-    await workbench.quickInput.type("debezium.jsonl");
-    await workbench.quickInput.pick("debezium.jsonl");
+    await workbench.openFile(WORKSPACE, "debezium.jsonl");
     const frame = workbench.panelFrame();
     await frame.locator(".data-cell").filter({ hasText: "BOI=" }).waitFor();
     await frame.getByRole("textbox").first().fill("total > 10");

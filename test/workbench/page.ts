@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { join } from "node:path";
 import type { FrameLocator, Locator, Page } from "playwright-core";
 import { tally } from "../../dev/servers/tally";
 import { eventually } from "../support/eventually";
@@ -150,10 +151,14 @@ export class WorkbenchPage {
     await target.click();
   }
 
-  /** Opens “Go to File”. */
-  async openFilePicker(): Promise<void> {
+  /**
+   * Opens a file with “Go to File”, by its absolute path. VS Code looks up a name in the list of files from its previous
+   * search until it has read the new one, and so can miss a file that was written since.
+   */
+  async openFile(folder: string, name: string): Promise<void> {
     await this.leaveSidebar();
     await this.page.keyboard.press("ControlOrMeta+P");
+    await this.quickInput.pick(name, join(folder, name));
   }
 
   /** Opens the palette to read what it lists. */
