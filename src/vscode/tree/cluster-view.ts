@@ -15,7 +15,7 @@ import { localize } from "../localize";
 import { SECTION, settings } from "../settings";
 import { ClusterTree } from "./cluster-tree";
 import { ExpandedRows } from "./expanded-rows";
-import { guardFirstLoad } from "./first-load";
+import { guardTree } from "./guarded-tree";
 import { formatAge } from "./items";
 import { onDidChangeLayout } from "./layout";
 import { addressOfRow, type ConnectionRow, connectionOf, isRow, type Overlay, type ParentRow, type Row } from "./rows";
@@ -54,7 +54,7 @@ export class ClusterView implements Disposable {
       new ExpandedRows(state, system.id),
     );
     this.view = window.createTreeView(`${SECTION}.${system.id}`, {
-      treeDataProvider: guardFirstLoad(this.tree),
+      treeDataProvider: guardTree(this.tree),
       showCollapseAll: true,
       canSelectMany: system.edits?.some(({ many }) => many) ?? false,
       dragAndDropController: drop,

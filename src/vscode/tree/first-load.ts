@@ -7,7 +7,7 @@ export const FIRST_LOAD_MS = 200;
 
 /**
  * Keeps refreshes of a whole tree away from its first load. If both reach the window together, VS Code shows top-level
- * rows that it no longer knows, so they have no children and their menus fail. `LostChildren` covers the lower levels.
+ * rows that it no longer knows, so they have no children and their menus fail.
  */
 export function guardFirstLoad<Row>(tree: TreeDataProvider<Row>, clock: Clock = systemClock): TreeDataProvider<Row> {
   const postponed = new Listeners();

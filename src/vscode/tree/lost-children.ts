@@ -6,6 +6,7 @@ export const MAX_TRANSIT_MS = 1_000;
 /**
  * Finds rows whose children VS Code shows but no longer knows, so that they neither expand nor open. This happens if a
  * row's children and its repaint reach the window together: the repaint discards them, but does not request them again.
+ * `guardChildrenInTransit` prevents that, unless VS Code holds back the children to send them with those of a slower row.
  */
 export class LostChildren<Row extends object> {
   private readonly returnedAt = new WeakMap<Row, number>();

@@ -23,7 +23,7 @@ import { toThemeColorId } from "../theme-color";
 import { PRESERVE_FOCUS, SHOW_SERVER } from "../uris";
 import type { ClusterView } from "./cluster-view";
 import { checkConnectionsIn } from "./connection-checks";
-import { guardFirstLoad } from "./first-load";
+import { guardTree } from "./guarded-tree";
 import { connectionIcon, connectionVerdict, failureTooltip, stateWords } from "./items";
 import { buildOverviewCommand, buildOverviewItem } from "./overview-row";
 import { type Extra, toNode } from "./rows";
@@ -57,10 +57,10 @@ export class ProfilesView implements TreeDataProvider<ViewRow>, Disposable {
     private readonly trouble: TroubleRows,
   ) {
     const { observer, profiles } = services;
-    const view = window.createTreeView(`${SECTION}.profilesView`, { treeDataProvider: guardFirstLoad(this) });
+    const view = window.createTreeView(`${SECTION}.profilesView`, { treeDataProvider: guardTree(this) });
     // It never has a row, so it shows its welcome text.
     const welcome = window.createTreeView(`${SECTION}.welcomeView`, {
-      treeDataProvider: guardFirstLoad<TreeItem>({ getChildren: () => [], getTreeItem: (item) => item }),
+      treeDataProvider: guardTree<TreeItem>({ getChildren: () => [], getTreeItem: (item) => item }),
     });
     this.panes = [view, welcome];
     const refresh = () => this.changed.fire(undefined);

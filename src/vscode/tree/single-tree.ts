@@ -14,7 +14,7 @@ import { same } from "../../core/collections/same";
 import { SECTION, settings } from "../settings";
 import type { ClusterView } from "./cluster-view";
 import { checkConnectionsIn } from "./connection-checks";
-import { guardFirstLoad } from "./first-load";
+import { guardTree } from "./guarded-tree";
 import { onDidChangeLayout } from "./layout";
 import { combinedBadge } from "./overlays";
 import { isPageLinkRow, type PageLinkRow, PageRows } from "./page-rows";
@@ -46,7 +46,7 @@ export class SingleTree implements TreeDataProvider<AnyRow>, Disposable {
     trouble: TroubleRows,
   ) {
     const view = window.createTreeView(`${SECTION}.tree`, {
-      treeDataProvider: guardFirstLoad(this),
+      treeDataProvider: guardTree(this),
       showCollapseAll: true,
       canSelectMany: true,
       dragAndDropController: {
