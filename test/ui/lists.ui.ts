@@ -157,6 +157,9 @@ describe("lists", () => {
     await workbench.dismiss("The profile “mine” is read-only.", "Allow Editing…");
     await workbench.dialog("Allow Editing");
     await workbench.quickInput.asks();
+    // The changed profile reloads the tree, and a renamed row is selected only if its folder is shown by then.
+    await view.pane.getByText("mine · editable").waitFor();
+    await view.idle();
     await workbench.quickInput.answer("app:user:2b");
     await workbench.dialog("Rename");
     await eventually(
