@@ -100,14 +100,17 @@ describe("the sidebar beside a program that keeps writing", () => {
     await offer.find(["staging"]);
     await offer.press("Dismiss");
     await offer.pane.waitFor({ state: "detached" });
+    // VS Code would merge the view's removal with a return that follows at once.
+    await waitForRepaint();
+    await waitForRepaint();
 
     const clickAtFirstSight = workbench.page.waitForFunction(`{
       const rows = [...document.querySelectorAll(".sidebar .monaco-list-row")];
       const box = rows.find((row) => row.textContent.includes("staging"))?.querySelector(".monaco-checkbox");
       box?.click();
-      Boolean(box);
+      box?.getBoundingClientRect().y;
     }`);
-    await Promise.all([clickAtFirstSight, workbench.execute("clusterObserver.findProjectServers")]);
+    const [firstY] = await Promise.all([clickAtFirstSight, workbench.execute("clusterObserver.findProjectServers")]);
 
     await (await findBox("uat")).click();
     await workbench.page.mouse.down();
@@ -115,6 +118,7 @@ describe("the sidebar beside a program that keeps writing", () => {
     await workbench.execute("clusterObserver.findProjectServers");
     await offer.pane.getByText(`${server.port}/4`).waitFor();
     await workbench.page.mouse.up();
+    assert.equal((await (await findBox("staging")).boundingBox())?.y, await firstY.jsonValue(), "the rows have moved");
     assert.equal(await (await findBox("uat")).getAttribute("aria-checked"), "false");
     assert.equal(await (await findBox("staging")).getAttribute("aria-checked"), "true");
     await workbench.picture("busy-offer");

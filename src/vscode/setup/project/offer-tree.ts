@@ -60,7 +60,8 @@ export class OfferTree implements Disposable {
   async show(items: readonly TreeItem[], message: string): Promise<void> {
     for (const id of this.checked) if (!items.some((item) => item.id === id)) this.checked.delete(id);
     this.repaint(items);
-    if (this.view.message !== message) this.view.message = message;
+    // An empty view keeps its message, which would otherwise return 200 ms after the rows and move them under the pointer.
+    if (!this.isEmpty && this.view.message !== message) this.view.message = message;
     // A visible view is hidden once it has asked for its empty list.
     if (!this.isEmpty || !this.view.visible) await setShown(!this.isEmpty);
   }
