@@ -136,7 +136,9 @@ export function profileCommands(
     setPassword: onConnection(async (connection) => (await setup()).setPassword(connection)),
     showSent: onConnection((connection) => sent.show(connection)),
     lookOnLocalhost: () => addAndReveal((setup) => setup.findLocalServers(offer)),
-    showContainers: async (key: string) => {
+    showContainers: async (given?: string) => {
+      const key = given ?? (await offer.load()).selectedTest;
+      if (key === undefined) return;
       const name = await (await offer.loadRunning()).open(key, new AbortController().signal);
       const profile = profiles.byId(name);
       if (!profile) return;
