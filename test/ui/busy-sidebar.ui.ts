@@ -1,7 +1,7 @@
 // @needs own:redis @window:standalone
 
 import assert from "node:assert/strict";
-import { writeFileSync } from "node:fs";
+import { appendFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Redis } from "ioredis";
 import { eventually } from "../support/eventually";
@@ -127,5 +127,19 @@ describe("the sidebar beside a program that keeps writing", () => {
     await offer.pane.waitFor({ state: "detached" });
     const listProfiles = async () => (await view.allRows()).flatMap(({ label, level }) => (level === 1 ? label : []));
     await eventually(async () => assert.deepEqual((await listProfiles()).sort(), ["dev", "staging"]));
+  });
+
+  it("shows the new message of This Project together with its rows, when the view returns with another one", async () => {
+    await waitForRepaint();
+    await waitForRepaint();
+    const readAtFirstSight = workbench.page.waitForFunction(`{
+      const rows = [...document.querySelectorAll(".sidebar .monaco-list-row")];
+      const pane = rows.find((row) => row.textContent.includes("uat"))?.closest(".pane");
+      pane && [pane.querySelector(".message").textContent];
+    }`);
+    appendFileSync(join(WORKSPACE, ".env"), "KAFKA_BROKERS=localhost:9092\n");
+    const [message] = await Promise.all([readAtFirstSight, workbench.execute("clusterObserver.findProjectServers")]);
+    await workbench.picture("busy-offer-returned");
+    assert.deepEqual(await message.jsonValue(), ["This project uses Kafka."]);
   });
 });

@@ -2,8 +2,8 @@ import type { TreeDataProvider } from "vscode";
 import { Listeners } from "../../core/collections/listeners";
 import { type Clock, systemClock } from "../../core/deadline";
 
-/** The time that a view's first rows get to reach the window. VS Code itself delays repeated refreshes by as much. */
-export const FIRST_LOAD_MS = 200;
+/** The time by which VS Code delays repeated changes of a view. A view's first rows get as long to reach the window. */
+export const VIEW_DELAY_MS = 200;
 
 /**
  * Keeps refreshes of a whole tree away from its first load. If both reach the window together, VS Code shows top-level
@@ -20,7 +20,7 @@ export function guardFirstLoad<Row>(tree: TreeDataProvider<Row>, clock: Clock = 
     getChildren(row) {
       if (state === "unread") {
         state = "loading";
-        clock.after(FIRST_LOAD_MS, () => {
+        clock.after(VIEW_DELAY_MS, () => {
           state = "loaded";
           postponed.fire();
         });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { Listeners } from "../../../src/core/collections/listeners";
-import { FIRST_LOAD_MS, guardFirstLoad } from "../../../src/vscode/tree/first-load";
+import { guardFirstLoad, VIEW_DELAY_MS } from "../../../src/vscode/tree/first-load";
 import { ManualClock } from "../../support/manual-clock";
 
 /** What VS Code is told to refresh. A number lets that many milliseconds pass. */
@@ -28,19 +28,19 @@ async function listRefreshes(...events: readonly ("load" | "tree" | "row" | "dis
 
 describe("a refresh of a whole tree", () => {
   it("is dropped before the first load", async () => {
-    assert.deepEqual(await listRefreshes("tree", "load", FIRST_LOAD_MS), []);
+    assert.deepEqual(await listRefreshes("tree", "load", VIEW_DELAY_MS), []);
   });
 
   it("waits until the first rows have been sent, unlike that of a row", async () => {
-    assert.deepEqual(await listRefreshes("load", "tree", "row", FIRST_LOAD_MS - 1), ["row"]);
-    assert.deepEqual(await listRefreshes("load", "tree", "tree", FIRST_LOAD_MS), ["tree"]);
+    assert.deepEqual(await listRefreshes("load", "tree", "row", VIEW_DELAY_MS - 1), ["row"]);
+    assert.deepEqual(await listRefreshes("load", "tree", "tree", VIEW_DELAY_MS), ["tree"]);
   });
 
   it("does not wait for later loads", async () => {
-    assert.deepEqual(await listRefreshes("load", FIRST_LOAD_MS, "load", "tree"), ["tree"]);
+    assert.deepEqual(await listRefreshes("load", VIEW_DELAY_MS, "load", "tree"), ["tree"]);
   });
 
   it("does not reach a disposed view", async () => {
-    assert.deepEqual(await listRefreshes("load", "tree", "dispose", FIRST_LOAD_MS, "tree"), []);
+    assert.deepEqual(await listRefreshes("load", "tree", "dispose", VIEW_DELAY_MS, "tree"), []);
   });
 });

@@ -8,8 +8,9 @@ import {
   window,
 } from "vscode";
 import { same } from "../../../core/collections/same";
+import { pause } from "../../../core/deadline";
 import { SECTION } from "../../settings";
-import { guardFirstLoad } from "../../tree/first-load";
+import { guardFirstLoad, VIEW_DELAY_MS } from "../../tree/first-load";
 
 export const OFFER_VIEW = `${SECTION}.offerView`;
 
@@ -29,6 +30,7 @@ export class OfferTree implements Disposable {
   readonly checked = new Set<string>();
   private readonly changed = new EventEmitter<OfferRow[] | undefined>();
   private readonly subscription: Disposable;
+  private readonly lifetime = new AbortController();
   private rows: OfferRow[] = [];
 
   constructor() {
@@ -59,9 +61,11 @@ export class OfferTree implements Disposable {
 
   async show(items: readonly TreeItem[], message: string): Promise<void> {
     for (const id of this.checked) if (!items.some((item) => item.id === id)) this.checked.delete(id);
+    const wasEmpty = this.isEmpty;
     this.repaint(items);
-    // An empty view keeps its message, which would otherwise return 200 ms after the rows and move them under the pointer.
-    if (!this.isEmpty && this.view.message !== message) this.view.message = message;
+    if (this.view.message !== message) this.view.message = message;
+    // The view appears after its delayed message, which would otherwise move the rows under the pointer.
+    if (wasEmpty && !this.isEmpty) await pause(VIEW_DELAY_MS, this.lifetime.signal);
     // A visible view is hidden once it has asked for its empty list.
     if (!this.isEmpty || !this.view.visible) await setShown(!this.isEmpty);
   }
@@ -86,6 +90,7 @@ export class OfferTree implements Disposable {
   }
 
   dispose(): void {
+    this.lifetime.abort();
     for (const one of [this.subscription, this.view, this.changed]) one.dispose();
   }
 }
