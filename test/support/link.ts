@@ -16,7 +16,10 @@ export const BAD_LINK: LinkSpeed = { roundTripMs: 300, mbit: 5 };
 export const COUNTING_LINK: LinkSpeed = { roundTripMs: 20, mbit: Number.POSITIVE_INFINITY };
 
 export interface Traffic {
-  /** The longest chain of requests that each followed a response. Opening a connection counts as one. */
+  /**
+   * The longest chain of requests that each followed a response. Opening a connection counts as one. If connections
+   * work at the same time, a late response can join their chains, so a test's limit needs a margin there.
+   */
   readonly trips: number;
   /** The bytes in both directions. */
   readonly bytes: number;

@@ -4,9 +4,11 @@ import assert from "node:assert/strict";
 import { servers } from "../../../dev/servers/shared";
 import { compileFilter } from "../../../src/features/search/filter";
 import { type PlaceStep, searchPlaces } from "../../../src/observer/search/search-places";
+import { eventually } from "../../support/eventually";
 import { Link, USUAL_LINK } from "../../support/link";
 import { NEVER, say } from "../../support/session";
 import { apply, Editor } from "./edits/editor";
+import { counting } from "./lag/counting";
 import { at, document } from "./opened";
 import { Tools } from "./tools";
 
@@ -40,6 +42,12 @@ describe("Kafka behind a slow link", () => {
     const step: PlaceStep = (left, cursor) =>
       search.search(at("topics", topic), { filter: compileFilter({}), limit: left, cursor }, NEVER);
     return (await searchPlaces([step], limit)).hits.map(({ time = 0 }) => time - START);
+  }
+
+  async function planRecord({ edits }: Editor, topic: string) {
+    const targets = [at("topics", topic)];
+    await edits.form("produce", targets, NEVER);
+    return edits.plan("produce", targets, { value: Buffer.from("x") }, NEVER);
   }
 
   before(async () => {
@@ -89,15 +97,40 @@ describe("Kafka behind a slow link", () => {
     }
   });
 
-  it("produces a record in 8 round trips", async () => {
+  it("plans a record in 4 round trips, with its form", async () => {
+    await write(name("planned"), 2, 1, 1, 10);
+    const { trips } = await link.measure(() => planRecord(editor, name("planned")));
+    assert.ok(trips <= 4, `${trips}`);
+  });
+
+  // This edit uses two connections at once, so a late response of the broker would count as another trip.
+  it("writes a record with six requests, and opens its connection while the cluster is checked", async () => {
     await write(name("produced"), 2, 1, 1, 10);
-    const targets = [at("topics", name("produced"))];
-    const { result, trips } = await link.measure(async () => {
-      await editor.edits.form("produce", targets, NEVER);
-      return apply(await editor.edits.plan("produce", targets, { value: Buffer.from("x") }, NEVER));
-    });
-    assert.match(say(result.done[0]), /offset 1\./);
-    assert.ok(trips <= 8, `${trips}`);
+    const [broker = ""] = kafka.brokers;
+    const ownLink = new Link(link.speed);
+    const relay = (await ownLink.map([broker]))[broker] ?? "";
+    const counter = await counting([relay]);
+    const own = await Editor.open({ brokers: [broker], hostMap: { [broker]: counter.hostMap[relay] ?? "" } });
+    try {
+      const [first, second] = [await planRecord(own, name("produced")), await planRecord(own, name("produced"))];
+      counter.taken();
+      assert.match(say((await apply(first)).done[0]), /offset 1\./);
+      assert.deepEqual(counter.taken()[relay], { ApiVersions: 1, Metadata: 4, Produce: 1 });
+
+      ownLink.loseConnections();
+      const stop = new AbortController();
+      const stopped = assert.rejects(
+        second.apply(() => {}, stop.signal),
+        { code: "cancelled" },
+      );
+      await eventually("the edit's connection", () => counter.taken()[relay]?.ApiVersions === 1);
+      stop.abort();
+      await stopped;
+    } finally {
+      await own.close();
+      await counter.close();
+      ownLink.close();
+    }
   });
 
   it("plans with the records that were written after the form", async () => {
