@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { birth, daemonsIn, isAlive, launch, running, stop } from "../../dev/servers/process";
+import { birth, daemonsIn, isAlive, launch, running, signalGroup, stop } from "../../dev/servers/process";
 import { withStartLock } from "../../dev/servers/start-lock";
-import { itExceptOnWindows } from "../support/platform";
+import { eventually } from "../support/eventually";
+import { itExceptOnWindows, itUnless } from "../support/platform";
 
 describe("a server's process", () => {
   let dir: string;
@@ -31,6 +32,23 @@ describe("a server's process", () => {
       await stop({ name: "idle", dir, pid });
       assert.equal(isAlive(pid), false);
       assert.equal(running("idle", dir), undefined);
+    },
+  );
+
+  itUnless(process.platform !== "linux" && "only Linux shows the state of each thread")(
+    "has no running thread once it is frozen",
+    async () => {
+      const args = ["-e", "console.log('ready'); setInterval(() => {}, 1000)"];
+      const { pid } = await launch({ name: "idle", dir, command: process.execPath, args });
+      await eventually("its start", () => readFileSync(join(dir, "idle.log"), "utf8").includes("ready"));
+      const readState = (thread: string) =>
+        /^State:\s(\w)/m.exec(readFileSync(`/proc/${pid}/task/${thread}/status`, "utf8"))?.[1];
+      for (let round = 0; round < 100; round++) {
+        signalGroup(pid, "SIGSTOP");
+        const states = readdirSync(`/proc/${pid}/task`).map(readState);
+        signalGroup(pid, "SIGCONT");
+        assert.match(states.join(""), /^[TD]{2,}$/);
+      }
     },
   );
 
