@@ -98,10 +98,10 @@ export function birth(pid: number): string {
   }
 }
 
-/** Linux: the fields after the program's name in /proc/<pid>/stat, or in that of one thread. */
-function processState(pid: number, thread?: string): string[] | undefined {
+/** Linux: the fields after the program's name in /proc/<pid>/stat. A thread's ID gives that thread's state. */
+function processState(pid: number): string[] | undefined {
   try {
-    const stat = readFileSync(thread ? `/proc/${pid}/task/${thread}/stat` : `/proc/${pid}/stat`, "utf8");
+    const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
     return stat.slice(stat.lastIndexOf(")") + 2).split(" ");
   } catch {
     return undefined;
@@ -140,15 +140,15 @@ const FREEZE_TIMEOUT_MS = 60_000;
 /** A server's threads keep answering after SIGSTOP, until the one that got the signal is scheduled. */
 function waitUntilFrozen(pid: number): void {
   const never = new Int32Array(new SharedArrayBuffer(4));
-  const isAwake = (thread: string) => /[RS]/.test(processState(pid, thread)?.[0] ?? "");
+  const isAwake = (thread: number) => /[RS]/.test(processState(thread)?.[0] ?? "");
   for (const start = Date.now(); listThreads(pid).some(isAwake); Atomics.wait(never, 0, 0, 1))
     if (Date.now() - start > FREEZE_TIMEOUT_MS) throw new Error(`The process ${pid} does not freeze.`);
 }
 
 /** Linux: the IDs of a process's threads. */
-function listThreads(pid: number): string[] {
+function listThreads(pid: number): number[] {
   try {
-    return readdirSync(`/proc/${pid}/task`);
+    return readdirSync(`/proc/${pid}/task`).map(Number);
   } catch {
     return [];
   }
