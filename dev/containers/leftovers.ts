@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { pollSync } from "../servers/polling";
 import { findCgroups, removeCgroup, thawCgroup } from "./cgroups";
 import { locateStorage } from "./configuration";
 
@@ -15,12 +16,12 @@ export function thawContainers(folder: string): void {
 /** Removes the cgroups and the folder of an engine that was killed. It is synchronous, so that it can run at exit. */
 export function removeEngine(folder: string): void {
   thawContainers(folder);
-  const deadline = Date.now() + MAX_WAIT_MS;
   let cgroups = findCgroups(listContainerIds(folder));
-  while (cgroups.length > 0 && Date.now() < deadline) {
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, POLL_MS);
+  const removeCgroups = () => {
     cgroups = cgroups.filter((cgroup) => !removeCgroup(cgroup));
-  }
+    return cgroups.length === 0;
+  };
+  pollSync(removeCgroups, MAX_WAIT_MS, POLL_MS);
   rmSync(folder, { recursive: true, force: true, maxRetries: 10, retryDelay: 100 });
 }
 

@@ -4,7 +4,7 @@ import { connect as tcp } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { recordProcess } from "./ledger";
-import { pollIntervalMs } from "./polling";
+import { pollIntervalMs, pollSync } from "./polling";
 import { ownedPorts } from "./port-blocks";
 
 /** A server that this project started in its own process group. Its pid file and log are in `dir`. */
@@ -136,13 +136,13 @@ export function signalGroup(pid: number, signal: NodeJS.Signals): void {
 }
 
 const FREEZE_TIMEOUT_MS = 60_000;
+const FREEZE_POLL_MS = 1;
 
 /** A server's threads keep answering after SIGSTOP, until the one that got the signal is scheduled. */
 function waitUntilFrozen(pid: number): void {
-  const never = new Int32Array(new SharedArrayBuffer(4));
   const isAwake = (thread: number) => /[RS]/.test(processState(thread)?.[0] ?? "");
-  for (const start = Date.now(); listThreads(pid).some(isAwake); Atomics.wait(never, 0, 0, 1))
-    if (Date.now() - start > FREEZE_TIMEOUT_MS) throw new Error(`The process ${pid} does not freeze.`);
+  const isFrozen = () => !listThreads(pid).some(isAwake);
+  if (!pollSync(isFrozen, FREEZE_TIMEOUT_MS, FREEZE_POLL_MS)) throw new Error(`The process ${pid} does not freeze.`);
 }
 
 /** Linux: the IDs of a process's threads. */

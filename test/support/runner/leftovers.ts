@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join, sep } from "node:path";
 import { REPOSITORY } from "../../../dev/servers/folders";
 import { LEDGER_VARIABLE, type LedgerEntry, readLedger } from "../../../dev/servers/ledger";
+import { pollSync } from "../../../dev/servers/polling";
 import { birth } from "../../../dev/servers/process";
 import { findFamily, readProcesses } from "./process-table.cjs";
 
@@ -57,9 +58,7 @@ export function removeLeftovers(scratch: string, others: readonly number[] = [])
     }
   } while (frozen.size > count);
   for (const pid of frozen) sendSignal(pid, "SIGKILL");
-  const deadline = Date.now() + MAX_WAIT_MS;
-  while (Date.now() < deadline && readProcesses().some(({ pid, hasEnded }) => frozen.has(pid) && !hasEnded))
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, POLL_MS);
+  pollSync(() => readProcesses().every(({ pid, hasEnded }) => hasEnded || !frozen.has(pid)), MAX_WAIT_MS, POLL_MS);
   const folders = left.flatMap(({ dir }) => (dir && isTemporary(dir) ? dir : []));
   for (const folder of [...folders, scratch]) rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
 }
