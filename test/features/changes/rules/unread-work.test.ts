@@ -114,6 +114,31 @@ describe("unread work in RabbitMQ", () => {
   });
 });
 
+describe("a stream entry that was already pending at the mark", () => {
+  const timing = { elapsed: 50, hasEnded: true };
+  function judge(deliveries: number, idle: number): string[] {
+    const group = { name: "mail", consumers: 1, lastDelivered: 1n, isPlaced: false, undelivered: 0n, isExact: true };
+    const hold = (entry: { idle: number; deliveries: number }) => ({
+      address,
+      name: "jobs",
+      length: 1n,
+      added: 1n,
+      first: 1n,
+      clients: [],
+      groups: [{ ...group, pending: 1n, entries: [{ id: 1n, label: "0-1", ...entry }] }],
+    });
+    return listStreamRuns(hold({ idle: 1_000, deliveries: 3 }), hold({ idle, deliveries }))
+      .flatMap((run) => judgeStreamRun(run, timing) ?? [])
+      .map((verdict) => ("rule" in verdict ? verdict.rule : "gap"));
+  }
+
+  it("is left alone if the run did not get it", () => assert.deepEqual(judge(3, 1_050), []));
+  it("is reported if the run got it again, however late the server lists it", () =>
+    assert.deepEqual(judge(4, 300), ["unacknowledged"]));
+  it("is reported if the run claimed it with JUSTID, which counts no delivery", () =>
+    assert.deepEqual(judge(3, 20), ["unacknowledged"]));
+});
+
 describe("a pending stream entry after the program's end", () => {
   function judge(before: StreamProgress["clients"], now: StreamProgress["clients"]): string {
     const idle = {

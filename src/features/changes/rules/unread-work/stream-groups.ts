@@ -1,6 +1,6 @@
 // The rules for the consumer groups of a Redis stream.
 import type { Gap } from "../../../../core/contract/coverage";
-import type { StreamGroup, StreamProgress } from "../../../../core/contract/queue-progress";
+import type { PendingEntry, StreamGroup, StreamProgress } from "../../../../core/contract/queue-progress";
 import { placeGap } from "../../../../core/coverage";
 import { generalizePart } from "../../../../core/names/name-patterns";
 import { count, joinSentences, plural, type Text, text } from "../../../../core/text";
@@ -97,7 +97,7 @@ export function judgeStreamRun(run: StreamRun, timing: StreamTiming): Finding | 
     ),
   );
   const isGone = areConsumersGone(run, timing);
-  const fresh = group.entries.filter(({ id, idle }) => id > (marked?.lastDelivered ?? 0n) || idle < timing.elapsed);
+  const fresh = listDeliveredSinceMark(run, timing);
   const [first] = fresh;
   if (first) {
     const symptom = { from: `${first.id}`, to: `${fresh.at(-1)?.id}` };
@@ -164,6 +164,18 @@ export function judgeStreamRun(run: StreamRun, timing: StreamTiming): Finding | 
     "unconsumed",
     text("The group {0} stopped before the end of {1} (entries left: {2}).", name, stream.name, left),
     symptom,
+  );
+}
+
+/**
+ * The pending entries that the group has received since the mark. The idle time alone would miss some, because the server
+ * measures it several requests after `elapsed`. It serves entries that the mark did not list, and claims with JUSTID.
+ */
+function listDeliveredSinceMark({ group, marked }: StreamRun, { elapsed }: StreamTiming): readonly PendingEntry[] {
+  const deliveriesAtMark = new Map(marked?.entries.map(({ id, deliveries }) => [id, deliveries]));
+  return group.entries.filter(
+    ({ id, idle, deliveries }) =>
+      id > (marked?.lastDelivered ?? 0n) || deliveries > (deliveriesAtMark.get(id) ?? deliveries) || idle < elapsed,
   );
 }
 
