@@ -110,8 +110,7 @@ describe("edits of Kafka in the workbench", () => {
   it("writes a record with the schema of the newest ones, and expands nothing", async () => {
     await view.menu(["shop", "Topics", ORDERS], "Produce from File…");
     await workbench.quickInput.pick("With a value");
-    await workbench.quickInput.pick("Enter Text…");
-    await workbench.quickInput.answer('{"id":2}');
+    await workbench.quickInput.pickAndAnswer("Enter Text…", '{"id":2}');
     await workbench.quickInput.asks("Produce from File: Schema");
     await workbench.quickInput.pick("With schema 2, like the newest records");
     await workbench.quickInput.asks("Produce from File: Key");
@@ -187,8 +186,7 @@ describe("edits of Kafka in the workbench", () => {
     await lines.click({ position: { x: 200, y: 300 } });
     await workbench.picture("kafka-edits-review");
     await workbench.quickInput.asks(question);
-    await workbench.quickInput.pick("Reset Offsets");
-    await workbench.quickInput.answer("shop");
+    await workbench.quickInput.pickAndAnswer("Reset Offsets", "shop");
     await eventually(
       "the offset to be reset",
       async () => (await admin.fetchOffsets({ groupId: GROUP, topics: [ORDERS] }))[0]?.partitions,
@@ -234,8 +232,7 @@ describe("edits of Kafka in the workbench", () => {
     await view.menu(["shop", "Consumer Groups", GROUP], "Delete…");
     assert.match(await workbench.dialog("Show Details"), /Delete the group \S+ with 2 offsets in/);
     assert.match(await workbench.editorText("LOG-END-OFFSET"), /edits\.ui-orders\s+1\s+0\s+3\s+3/);
-    await workbench.quickInput.pick("Delete");
-    await workbench.quickInput.answer("shop");
+    await workbench.quickInput.pickAndAnswer("Delete", "shop");
     await isGone(GROUP);
     await view.collapse("shop", "Consumer Groups");
   });

@@ -357,8 +357,7 @@ describe("Redis streams, job queues, reports and channels in the workbench", () 
         await workbench.page.getByRole("tab", { name: /^Channel: news/ }).waitFor();
         await search.frame.getByText("Waiting for messages…").waitFor();
         await view.menu(["mine", "Channels", "news"], "Publish to Channel…");
-        await workbench.quickInput.pick("Enter Text…");
-        await workbench.quickInput.answer('{"title":"first"}');
+        await workbench.quickInput.pickAndAnswer("Enter Text…", '{"title":"first"}');
         await workbench.dialog("Publish");
         await shows("first");
         await view.action("mine", "Show Server Metrics (Stats)");
@@ -370,8 +369,7 @@ describe("Redis streams, job queues, reports and channels in the workbench", () 
         await search.frame.locator("section.details").getByText('"title":', { exact: true }).waitFor();
         await workbench.picture("channel");
         await search.frame.locator("section.details").getByRole("button", { name: "Publish to Channel…" }).click();
-        await workbench.quickInput.pick("Enter Text…");
-        await workbench.quickInput.answer("a reply");
+        await workbench.quickInput.pickAndAnswer("Enter Text…", "a reply");
         await workbench.dialog("Publish");
         await shows("a reply");
         await workbench.runCommand("Notifications: Clear All Notifications");

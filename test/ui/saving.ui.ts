@@ -187,8 +187,7 @@ describe("saving and deleting in the workbench", () => {
     await view.menu(["shop", `db${DB}`], "New Key…");
     await workbench.quickInput.answer("tmp:c");
     await workbench.quickInput.pick("string");
-    await workbench.quickInput.pick("Enter Text…");
-    await workbench.quickInput.answer("3");
+    await workbench.quickInput.pickAndAnswer("Enter Text…", "3");
     await workbench.quickInput.asks("New Key: Time to live (4/4)");
     await workbench.quickInput.answer("1h");
     assert.match(await workbench.dialog("Create Key"), /Create the key tmp:c\?[\s\S]*It will expire in 1 h/);

@@ -92,6 +92,13 @@ export class QuickInput {
     await this.entries.filter({ has: name }).first().click();
   }
 
+  /** Chooses an item, and answers the input box that follows. The list stays for a moment, and would take the text. */
+  async pickAndAnswer(label: string, text: string): Promise<void> {
+    await this.pick(label);
+    await this.widget.filter({ hasNot: this.page.locator(".quick-input-list:visible") }).waitFor();
+    await this.answer(text);
+  }
+
   /** Filters the palette by a text, without waiting. Returns false if the palette is not open. */
   tryFilterCommands(text: string): Promise<boolean> {
     return this.input.evaluateAll(([input], typed) => {
