@@ -1,6 +1,7 @@
 import { parseArgs } from "node:util";
 import * as v from "valibot";
 import { SCHEME } from "../core/address";
+import type { SideLossKind } from "../core/contract/edit";
 import type { ImportOptions } from "../core/contract/transfer";
 import { findNearestName } from "../core/names/nearest-name";
 import { withoutLogin } from "../core/secrets/known-secrets";
@@ -53,7 +54,11 @@ export interface BaselineArguments {
 export interface ImportArguments extends ImportOptions {
   readonly file: string;
   readonly isConfirmed: boolean;
+  readonly accepted: readonly SideLossKind[];
 }
+
+/** The flags that accept a side loss of an import, which `--yes` does not. */
+const SIDE_LOSS_FLAGS = { allowEvictions: "evictions", allowExpiry: "expiry" } as const;
 
 type FlagType = "boolean" | "number" | "array" | "string";
 
@@ -74,6 +79,8 @@ const OWN_FLAGS: Readonly<Record<string, FlagType>> = {
   yes: "boolean",
   replace: "boolean",
   newTimestamps: "boolean",
+  allowEvictions: "boolean",
+  allowExpiry: "boolean",
   resumeAt: "string",
   baseline: "string",
   updateBaseline: "boolean",
@@ -165,6 +172,7 @@ export function parseArguments(args: readonly string[], now: number = Date.now()
         file: operands[1] ?? "",
         as: parseImportFormat(given.get("as")?.[0]),
         isConfirmed: parsed.yes === true,
+        accepted: Object.entries(SIDE_LOSS_FLAGS).flatMap(([flag, kind]) => (parsed[flag] === true ? kind : [])),
         replace: parsed.replace === true,
         newTimestamps: parsed.newTimestamps === true,
         resumeAt: given.get("resumeAt")?.[0],

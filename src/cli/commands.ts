@@ -238,6 +238,8 @@ const TABLE = {
       "as FORMAT": "commands or export (Redis); lines, json, values, kcat or records; documents or export",
       replace: "replace existing keys and documents instead of skipping them",
       "new-timestamps": "give records the time of the import",
+      "allow-expiry": "keep the times of records that retention will delete at once",
+      "allow-evictions": "write even if a full Redis evicts other keys for it",
       "resume-at POSITION": "continue where the report of a stopped import says",
       "profiles FILE": CONNECTION["profiles FILE"],
       "timeout DURATION": CONNECTION["timeout DURATION"],

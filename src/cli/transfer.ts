@@ -3,6 +3,7 @@ import { type Address, formatAddress } from "../core/address";
 import type { EditOutcome, EditStep } from "../core/contract/edit";
 import { isComplete, warningLines } from "../core/coverage";
 import { planLines } from "../core/edits/edit-plan";
+import { adviseOn, listKinds } from "../core/edits/side-losses";
 import { isFailure, paragraph, renderFailure } from "../core/failure";
 import { withoutSecrets } from "../core/secrets/known-secrets";
 import type { RenderText, Text } from "../core/text";
@@ -74,7 +75,10 @@ export class Transfer {
     return isComplete(coverage) ? EXIT.complete : EXIT.partial;
   }
 
-  private async import(address: Address, { file, isConfirmed, ...options }: ImportArguments): Promise<number> {
+  private async import(
+    address: Address,
+    { file, isConfirmed, accepted, ...options }: ImportArguments,
+  ): Promise<number> {
     const { observer } = this.target;
     const { signal } = this.io;
     const { production, access, name } = observer.profiles.byId(address.profile) ?? {};
@@ -94,7 +98,9 @@ export class Transfer {
     isChecking = false;
     this.print([plan.question, ...planLines(plan), ...(await nameContainers(observer, address))]);
     if (plan.skipsExisting) printWarning("hint", "--replace overwrites existing items.", this.terminal);
-    if (isConfirmed) return this.report(await plan.apply(this.showStep, signal));
+    if (isConfirmed) return this.report(await plan.apply(this.showStep, signal, undefined, accepted));
+    for (const kind of listKinds(plan.sideLosses))
+      if (!accepted.includes(kind)) printWarning("hint", this.render(adviseOn(kind)), this.terminal);
     printNote(`Nothing was written. Add --yes to write to ${formatAddress(address)}.`, this.terminal);
     return EXIT.complete;
   }

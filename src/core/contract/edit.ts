@@ -198,6 +198,20 @@ export type Loss =
   | { readonly kind: "known"; readonly what: readonly [Text, ...Text[]]; readonly statedBy?: "question" | "changes" }
   | { readonly kind: "unknown"; readonly what: Text; readonly why: Text };
 
+/**
+ * How an edit loses data that the user did not ask it to destroy.
+ * - "evictions": The server deletes other keys to make room.
+ * - "expiry": The server deletes at once what is written, as Kafka's retention does with old records.
+ * - "openFiles": A program still writes a file that leaves its path.
+ */
+export type SideLossKind = "evictions" | "expiry" | "openFiles";
+
+export interface SideLoss {
+  readonly kind: SideLossKind;
+  /** Whole sentences, with the figures or names that the prediction rests on. */
+  readonly what: Text;
+}
+
 /** A value that an edit writes, as the views will show it. */
 export interface ValuePreview {
   /** The heading of the value, such as "Value (12 B)". */
@@ -221,6 +235,13 @@ export interface EditPlan {
   /** One sentence on the effect, if the question does not state it: "They return to the queue “mail”." */
   readonly summary?: Text;
   readonly destroys: Loss;
+  /** The losses elsewhere that the plan predicts. It is applied only if the user accepts each kind by name. */
+  readonly sideLosses?: readonly SideLoss[];
+  /**
+   * True if the server cannot compare and write in one step. `apply` then compares in its last request before the
+   * write, and another client's change between the two goes unnoticed.
+   */
+  readonly lacksConditionalWrite?: boolean;
   /** The changes that the user did not ask for, but that the protocol cannot avoid. */
   readonly sideEffects: readonly Text[];
   readonly writes: readonly ValuePreview[];
@@ -257,8 +278,17 @@ export interface EditPlan {
    * Runs the edit, at most once. Each server call has a deadline, but the edit as a whole has none: it ends when it is
    * done or when `signal` is aborted. Rejects only if the server confirmed no change; a failure half-way is part of the
    * outcome. With a `copy`, the edit saves there what its undo needs.
+   *
+   * It changes only what the plan has shown. An item that differs from what the plan read, or no longer meets the
+   * condition that selected it, stays as it is, and the rejection or the outcome names it.
+   * @param accepted The side losses that the user has chosen. The edit stops when it meets another one.
    */
-  readonly apply: (progress: (step: EditStep) => void, signal: AbortSignal, copy?: UndoCopy) => Promise<AppliedEdit>;
+  readonly apply: (
+    progress: (step: EditStep) => void,
+    signal: AbortSignal,
+    copy?: UndoCopy,
+    accepted?: readonly SideLossKind[],
+  ) => Promise<AppliedEdit>;
 }
 
 export interface AppliedEdit extends EditOutcome {

@@ -23,9 +23,9 @@ export const obviousLoss = (what: Text): Loss => ({ kind: "known", what: [what],
 const losesOnlyOldValue = (loss: Loss): boolean => loss.kind === "known" && loss.statedBy === "changes";
 
 /** Whether the confirmation of a plan would only repeat the old and the new value. */
-export const isRoutine = ({ destroys, sideEffects, warnings = [], undo }: EditPlan): boolean =>
+export const isRoutine = ({ destroys, sideLosses = [], sideEffects, warnings = [], undo }: EditPlan): boolean =>
   (destroys.kind === "nothing" || losesOnlyOldValue(destroys)) &&
-  sideEffects.length + warnings.length === 0 &&
+  sideLosses.length + sideEffects.length + warnings.length === 0 &&
   (undo?.kind === "none" || !undo?.caveat);
 
 /** @param why a full sentence that says why the amount is unknown */
@@ -52,20 +52,34 @@ const MAX_NAME_CHARACTERS = 80;
 
 type PlanEffects = Pick<
   EditPlan,
-  "undo" | "summary" | "destroys" | "sideEffects" | "writes" | "warnings" | "detail" | "review"
+  | "undo"
+  | "summary"
+  | "destroys"
+  | "sideLosses"
+  | "sideEffects"
+  | "writes"
+  | "warnings"
+  | "detail"
+  | "review"
+  | "lacksConditionalWrite"
 >;
+
+const NO_CONDITIONAL_WRITE = text(
+  "The server cannot compare and write in one step, so the data is compared just before the write.",
+);
 
 /** The lines of a confirmation below its question: that there is no undo, what the action does, and then the most serious first. */
 export function layOutPlan(plan: PlanEffects): Required<MessageLayout> {
-  const { undo, summary, destroys, sideEffects, writes, warnings = [], detail, review } = plan;
+  const { undo, summary, destroys, sideLosses = [], sideEffects, writes, warnings = [], detail, review } = plan;
   const previews = writes.flatMap((value) => previewLines(value, MAX_PREVIEW_CHARACTERS, writes.length === 1));
   const isLossShown = losesOnlyOldValue(destroys) && writes.some(({ changes }) => changes?.length);
   const lines = [
     ...describeUndoLimit(undo),
     ...(summary ? [summary] : []),
+    ...sideLosses.map(({ what }) => what),
     // That nothing is lost must not precede a side effect, which may be just as permanent.
     ...(destroys.kind === "nothing"
-      ? [...sideEffects, ...lossLines(destroys)]
+      ? [...sideEffects, ...(sideLosses.length ? [] : lossLines(destroys))]
       : [...(isLossShown ? [] : lossLines(destroys)), ...sideEffects]),
     ...previews.slice(0, MAX_PREVIEWS),
     ...(previews.length > MAX_PREVIEWS
@@ -74,7 +88,7 @@ export function layOutPlan(plan: PlanEffects): Required<MessageLayout> {
     ...warnings,
     ...nameItems(review),
   ];
-  return { lines, details: detail };
+  return { lines, details: plan.lacksConditionalWrite ? [...detail, NO_CONDITIONAL_WRITE] : detail };
 }
 
 /** All lines of a plan, for a reader who has no “Show Details”. */

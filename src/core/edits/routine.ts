@@ -14,5 +14,7 @@ export const inheritRoutine = (sentence: Message, quoted: Text): Message =>
 
 const listLosses = (loss: Loss): readonly Text[] => (loss.kind === "nothing" ? [] : [loss.what].flat());
 
-export const hasOwnWarning = ({ summary, destroys, sideEffects, warnings = [] }: EditPlan): boolean =>
-  summary !== undefined || ![...listLosses(destroys), ...sideEffects, ...warnings].every(isRoutineLine);
+export const hasOwnWarning = ({ summary, destroys, sideLosses = [], sideEffects, warnings = [] }: EditPlan): boolean =>
+  summary !== undefined ||
+  sideLosses.length > 0 ||
+  ![...listLosses(destroys), ...sideEffects, ...warnings].every(isRoutineLine);

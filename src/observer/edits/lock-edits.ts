@@ -20,7 +20,9 @@ import {
 import type { LockStatus } from "../../features/locks/snapshot";
 import { type EditDraft, type EditKind, editSource, required, unusable } from "../../systems/kit/edits";
 
-export type LockEditId = "release" | "extend";
+export const LOCK_EDIT_IDS = ["release", "extend"] as const;
+
+export type LockEditId = (typeof LOCK_EDIT_IDS)[number];
 
 /** A release or an extension, with the result of each master. */
 export interface LockChange {

@@ -1,6 +1,7 @@
 import type { Address } from "../../core/address";
 import type { Answers, AppliedEdit, EditOutcome, EditPlan, EditSource, EditStep } from "../../core/contract/edit";
 import type { Connection } from "../../core/contract/system";
+import { requireAccepted } from "../../core/edits/side-losses";
 import { Failure, isFailure, isUnanswered } from "../../core/failure";
 import { text, verbatim } from "../../core/text";
 import type { Sessions } from "../sessions";
@@ -56,19 +57,20 @@ export function requireEditable(sessions: Sessions, at: Address): Connection {
 /** Binds a plan to the connection that it was made for, since that may change while the confirmation is open. */
 export const guardPlan = (sessions: Sessions, at: Address, planned: Connection, plan: EditPlan): EditPlan => ({
   ...plan,
-  apply: guardApply(sessions, at, planned, plan.apply),
+  apply: guardApply(sessions, at, planned, plan),
 });
 
 export function guardApply(
   sessions: Sessions,
   at: Address,
   planned: Connection,
-  apply: EditPlan["apply"],
+  { apply, sideLosses }: Pick<EditPlan, "apply" | "sideLosses">,
 ): EditPlan["apply"] {
-  return async (progress, signal, copy) => {
+  return async (progress, signal, copy, accepted) => {
     if (requireEditable(sessions, at) !== planned) throw profileChanged(planned.profile.name);
+    requireAccepted(sideLosses, accepted);
     const startedAt = Date.now();
-    const outcome = await apply(progress, signal, copy).catch((error: unknown) => {
+    const outcome = await apply(progress, signal, copy, accepted).catch((error: unknown) => {
       // A changed profile closes its session, which an edit that waits takes for a fault of the server.
       const wasClosed = isUnanswered(error) && !(isFailure(error) && error.unconfirmed);
       if (wasClosed && sessions.connection(at) !== planned) throw profileChanged(planned.profile.name);

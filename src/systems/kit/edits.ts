@@ -10,6 +10,7 @@ import type {
   EditStep,
   InputProblem,
   KeptDocument,
+  SideLossKind,
   Template,
   ValuePreview,
 } from "../../core/contract/edit";
@@ -55,8 +56,14 @@ export interface EditDraft<Context> extends Omit<EditPlan, "apply" | "writes" | 
   /**
    * Applies the edit. Rejects only if no change was confirmed by the server.
    * @param copy gets what `undo` has announced; absent if the edit goes without Undo
+   * @param accepted See `EditPlan.apply`.
    */
-  run(context: Context, progress: (step: EditStep) => void, copy?: UndoCopy): Promise<DraftOutcome<Context>>;
+  run(
+    context: Context,
+    progress: (step: EditStep) => void,
+    copy?: UndoCopy,
+    accepted?: readonly SideLossKind[],
+  ): Promise<DraftOutcome<Context>>;
 }
 
 /** A draft whose values have been read back. */
@@ -176,13 +183,13 @@ export function editSource<Context>(options: EditSourceOptions<Context>): EditSo
   const toApply = (run: EditDraft<Context>["run"], target: PlannedFor<Context>): EditPlan["apply"] => {
     const { reads, server } = target;
     let begun = false;
-    return async (progress, signal, copy) => {
+    return async (progress, signal, copy, accepted) => {
       if (begun) throw new Failure({ code: "invalid", what: text("This has already been done.") });
       begun = true;
       const applied = await withContext({ step: "apply", reads }, signal, async (context) => {
         target.connect?.(context);
         // The connection that writes may be a new one, which a tunnel may have led elsewhere.
-        return (await target.identify?.(context)) === server ? run(context, progress, copy) : undefined;
+        return (await target.identify?.(context)) === server ? run(context, progress, copy, accepted) : undefined;
       }).catch((error: unknown) => {
         // The user may go on without the copy.
         begun = !(error instanceof CopyFailure);

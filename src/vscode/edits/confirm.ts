@@ -9,19 +9,28 @@ interface Confirmation extends Question {
   readonly profile: { readonly name: string; readonly production: boolean };
   /** a further button, which leads to another plan */
   readonly other?: Action;
+  /** True if `buttons` accept a side loss. None of them is then the default, which Enter would press. */
+  readonly losesOtherData?: boolean;
 }
 
 /**
  * Asks for confirmation before a server is changed. In a production profile, its name must be typed as well.
  * @returns the one of `buttons` that was confirmed
  */
-export async function confirmEdit({ profile, other, ...asked }: Confirmation): Promise<string | undefined> {
+export async function confirmEdit({
+  profile,
+  other,
+  losesOtherData,
+  ...asked
+}: Confirmation): Promise<string | undefined> {
   const { question, buttons, footer = [] } = asked;
   const mark = profile.production ? [text("This profile is marked as production.")] : [];
   const chosen = await ask({
     ...asked,
     footer: [...footer, ...mark],
-    buttons: other ? [...buttons, other.title] : buttons,
+    buttons: losesOtherData
+      ? [other?.title ?? l10n.t("Change Nothing"), ...buttons]
+      : [...buttons, ...(other ? [other.title] : [])],
   });
   if (other && chosen === other.title) await other.run();
   if (chosen === undefined || !buttons.includes(chosen)) return undefined;

@@ -4,6 +4,7 @@ import type { EditPlan } from "../../core/contract/edit";
 import type { Connection } from "../../core/contract/system";
 import { isRoutine, layOutPlan } from "../../core/edits/edit-plan";
 import { hasOwnWarning } from "../../core/edits/routine";
+import { acceptSideLosses, listKinds, nameOutcome } from "../../core/edits/side-losses";
 import { type Text, text, verbatim } from "../../core/text";
 import { inSense } from "../../core/wording/in-sense";
 import { nameContainers } from "../../observer/edits/name-containers";
@@ -40,8 +41,8 @@ export class PlanQuestions {
     if (!profile) throw profileChanged(at.profile);
     const where = connection ? nameServer(profile.name, connection) : verbatim(profile.name);
     const containers = await nameContainers(this.services.observer, at);
-    const { review } = plan;
-    const button = localize(plan.button);
+    const { review, sideLosses } = plan;
+    const button = localize(nameOutcome(plan.button, sideLosses));
     const chosen = await confirmEdit({
       // Reading changes nothing, so it needs no production warning.
       profile: { name: profile.name, production: profile.production && !edit.reads },
@@ -54,9 +55,10 @@ export class PlanQuestions {
       openDetails: review && ((lines) => this.showReview(lines, review)),
       buttons: withUndo ? [button, l10n.t("{0} with Undo", button)] : [button],
       other,
+      losesOtherData: Boolean(sideLosses?.length),
     });
     if (chosen === undefined) return undefined;
-    return chosen === button ? plan : withUndo;
+    return acceptSideLosses(chosen === button ? plan : (withUndo ?? plan), listKinds(sideLosses));
   }
 
   /**

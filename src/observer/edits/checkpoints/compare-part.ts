@@ -48,7 +48,7 @@ export async function planPart(
   if (!source) throw noCheckpoints();
   progress({ text: text("{0}: {1}", at.connection, text("Comparing…")) });
   const plan = await source.plan({ ...part, ...options, current: await openPartFile(call, file) }, signal);
-  return { ...plan, apply: guardApply(observer, at, connection, plan.apply) };
+  return { ...plan, apply: guardApply(observer, at, connection, plan) };
 }
 
 /** Compares a part with its server, through a file that is removed afterwards. */

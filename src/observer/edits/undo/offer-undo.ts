@@ -51,7 +51,7 @@ function keepCopy(host: UndoHost, at: Address, plan: EditPlan, begin: (head: Edi
   const { observer, say } = host;
   return {
     ...plan,
-    async apply(progress, signal) {
+    async apply(progress, signal, _copy, accepted) {
       const record = begin({
         version: 1,
         editedAt: Date.now(),
@@ -65,7 +65,7 @@ function keepCopy(host: UndoHost, at: Address, plan: EditPlan, begin: (head: Edi
         state: "unfinished",
       });
       const copy = new WatchedCopy(record, plan.undo?.kind === "values");
-      const outcome = await plan.apply(progress, signal, copy).catch(async (error: unknown) => {
+      const outcome = await plan.apply(progress, signal, copy, accepted).catch(async (error: unknown) => {
         // After any other error, it is unknown what was changed.
         if (!copy.hasChanges || (isFailure(error) && !error.unconfirmed)) await record.delete().catch(() => {});
         throw copy.failure ?? error;

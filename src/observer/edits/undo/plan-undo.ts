@@ -26,8 +26,8 @@ export async function planUndo(observer: Observer, record: EditRecord, signal: A
   return {
     ...plan,
     warnings: [...listDoubts(observer, at, head, plan), ...(plan.warnings ?? [])],
-    async apply(progress, inner) {
-      const outcome = await plan.apply(progress, inner, record);
+    async apply(progress, inner, _copy, accepted) {
+      const outcome = await plan.apply(progress, inner, record, accepted);
       const { failed, left, warnings = [], changed } = outcome;
       // A failure to tidy up must not hide what was written.
       if (failed.length + left.length + warnings.length === 0) await record.delete().catch(() => {});

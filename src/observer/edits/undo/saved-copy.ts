@@ -69,8 +69,8 @@ async function planUnderName(
   return {
     ...plan,
     warnings: [...(doubt ? [doubt] : []), ...(plan.warnings ?? [])],
-    async apply(progress, inner) {
-      const outcome = await plan.apply(progress, inner, record);
+    async apply(progress, inner, _copy, accepted) {
+      const outcome = await plan.apply(progress, inner, record, accepted);
       // A failure to tidy up must not hide what was written.
       if (outcome.failed.length + outcome.left.length === 0) await deleteIfSpent(record, inner).catch(() => {});
       return outcome;

@@ -21,7 +21,7 @@ import { replicationSetting } from "./set-replication";
 import { download } from "./transfer/download";
 import { fileReplacement, fileUpload, folderUpload } from "./transfer/upload";
 
-const KINDS: Readonly<Record<string, HdfsEditKind>> = {
+export const KINDS: Readonly<Record<string, HdfsEditKind>> = {
   makeDirectory: directoryMaking,
   newFile: fileMaking,
   editFile: fileReplacement,

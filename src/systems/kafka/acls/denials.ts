@@ -52,8 +52,8 @@ async function linkPlan(place: Address | undefined, planning: Promise<EditPlan>)
   const plan = await withDenialLink(place, planning);
   return {
     ...plan,
-    async apply(progress, signal, copy) {
-      const outcome = await withDenialLink(place, plan.apply(progress, signal, copy));
+    async apply(...call) {
+      const outcome = await withDenialLink(place, plan.apply(...call));
       return { ...outcome, failed: outcome.failed.map((failure) => linkDenial(failure, place)) };
     },
   };

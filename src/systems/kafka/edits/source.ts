@@ -15,7 +15,7 @@ import { producing } from "./produce/produce";
 import { recordDeletion } from "./records/delete-records";
 import { draftUndo } from "./undo/draft-undo";
 
-const KINDS: Readonly<Record<string, KafkaEditKind>> = {
+export const KINDS: Readonly<Record<string, KafkaEditKind>> = {
   createTopic: topicCreation,
   produce: producing,
   produceInEditor: producingFromDocument,

@@ -10,7 +10,7 @@ import type { MemcachedEditContext, MemcachedEditKind } from "./context";
 import { EDITS_OF_MEMCACHED } from "./list";
 import { keySetting, savePlan, valueReplacement } from "./set-key";
 
-const KINDS: Readonly<Record<string, MemcachedEditKind>> = {
+export const KINDS: Readonly<Record<string, MemcachedEditKind>> = {
   setKey: keySetting,
   editKey: valueReplacement,
   replaceValue: valueReplacement,

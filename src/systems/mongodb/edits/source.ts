@@ -15,7 +15,7 @@ import { EDITS_OF_MONGODB } from "./list";
 import { savePlan } from "./save";
 import { parseWriteConcern } from "./write-concern";
 
-const KINDS: Readonly<Record<string, MongodbEditKind>> = {
+export const KINDS: Readonly<Record<string, MongodbEditKind>> = {
   insertDocument: insertion,
   cloneDocument: insertion,
   deleteDocument: deletion,

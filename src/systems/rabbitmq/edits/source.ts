@@ -12,7 +12,7 @@ import { messageEditor, publishingDraft } from "./publish-draft";
 import { deletion, purging } from "./remove";
 import { sendingBack } from "./send-back";
 
-const KINDS: Readonly<Record<string, RabbitEditKind>> = {
+export const KINDS: Readonly<Record<string, RabbitEditKind>> = {
   publish: publishing,
   publishInEditor: publishingDraft,
   sendBack: sendingBack,

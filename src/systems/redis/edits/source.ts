@@ -32,7 +32,7 @@ import { ttlChange } from "./set-ttl";
 import { draftUndo } from "./undo/draft-undo";
 import { queueOnly } from "./undo/permissions";
 
-const KINDS: Readonly<Record<string, RedisEditKind>> = {
+export const KINDS: Readonly<Record<string, RedisEditKind>> = {
   setKey: keySetting,
   editKey: valueReplacement,
   replaceValue: valueReplacement,

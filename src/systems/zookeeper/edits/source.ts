@@ -9,7 +9,7 @@ import { deletion } from "./delete";
 import { EDITS_OF_ZOOKEEPER } from "./list";
 import { dataSetting, savePlan } from "./set-data";
 
-const KINDS: Readonly<Record<string, ZnodeEditKind>> = {
+export const KINDS: Readonly<Record<string, ZnodeEditKind>> = {
   create: creation,
   setData: dataSetting,
   replaceValue: dataSetting,

@@ -1,0 +1,58 @@
+// A plain yes accepts what an edit does to its targets. A loss elsewhere needs a choice of its own.
+import type { EditPlan, SideLoss, SideLossKind } from "../contract/edit";
+import { Failure } from "../failure";
+import { advise, joinSentences, type Text, text } from "../text";
+
+interface SideLossChoice {
+  /** Adds the outcome to the label of a plan's button. */
+  label(button: Text): Text;
+  /** Says how to accept the loss, and how to avoid it. */
+  readonly fix: Text;
+}
+
+const CHOICES: Readonly<Record<SideLossKind, SideLossChoice>> = {
+  evictions: {
+    label: (button) => text("{0} and Evict Other Keys", button),
+    fix: advise(text("Free some memory, raise maxmemory, or choose to evict other keys."), {
+      outside: "Free some memory, raise maxmemory, or add --allow-evictions.",
+    }),
+  },
+  expiry: {
+    label: (button) => text("{0} and Let Them Expire", button),
+    fix: advise(text("Use new timestamps, or choose to let them expire."), {
+      outside: "Add --new-timestamps to keep them, or --allow-expiry to write them with their own times.",
+    }),
+  },
+  openFiles: {
+    label: (button) => text("{0} and Break the Writers", button),
+    fix: text("Stop the programs that write there, and start again."),
+  },
+};
+
+export const listKinds = (losses: readonly SideLoss[] = []): readonly SideLossKind[] => [
+  ...new Set(losses.map(({ kind }) => kind)),
+];
+
+/** The label of the button that accepts these losses, such as “Import and Evict Other Keys”. */
+export const nameOutcome = (button: Text, losses: readonly SideLoss[] | undefined): Text =>
+  listKinds(losses).reduce((label, kind) => CHOICES[kind].label(label), button);
+
+export const adviseOn = (kind: SideLossKind): Text => CHOICES[kind].fix;
+
+/** Gives a plan the user's choice. Call it only after the user has chosen these kinds by name. */
+export const acceptSideLosses = (plan: EditPlan, kinds: readonly SideLossKind[]): EditPlan => ({
+  ...plan,
+  apply: (progress, signal, copy) => plan.apply(progress, signal, copy, kinds),
+});
+
+/** Throws if the user has not accepted one of the losses. */
+export function requireAccepted(losses: readonly SideLoss[] = [], accepted: readonly SideLossKind[] = []): void {
+  const refused = losses.filter(({ kind }) => !accepted.includes(kind));
+  if (refused.length === 0) return;
+  throw new Failure({
+    code: "forbidden",
+    what: text("Nothing was changed, because other data would be lost."),
+    why: refused.map(({ what }) => what).reduce(joinSentences),
+    fix: listKinds(refused).map(adviseOn).reduce(joinSentences),
+  });
+}
