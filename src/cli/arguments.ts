@@ -1,7 +1,7 @@
 import { parseArgs } from "node:util";
 import * as v from "valibot";
 import { SCHEME } from "../core/address";
-import type { SideLossKind } from "../core/contract/edit";
+import type { SideLossKind } from "../core/contract/side-loss";
 import type { ImportOptions } from "../core/contract/transfer";
 import { findNearestName } from "../core/names/nearest-name";
 import { withoutLogin } from "../core/secrets/known-secrets";

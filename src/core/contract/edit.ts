@@ -3,6 +3,7 @@ import type { Failure } from "../failure";
 import type { Text } from "../text";
 import type { MatchEdit, MatchTest } from "./match-edits";
 import type { RestoreComparison, RestoreInput } from "./restore";
+import type { SideLoss, SideLossKind } from "./side-loss";
 import type { ImportInput, ImportOptions } from "./transfer";
 import type { SavedDocument, SavedEdit, StateDocument, UndoCopy, UndoNeed } from "./undo";
 
@@ -197,20 +198,6 @@ export type Loss =
   | { readonly kind: "nothing"; readonly statedBy?: "question" }
   | { readonly kind: "known"; readonly what: readonly [Text, ...Text[]]; readonly statedBy?: "question" | "changes" }
   | { readonly kind: "unknown"; readonly what: Text; readonly why: Text };
-
-/**
- * How an edit loses data that the user did not ask it to destroy.
- * - "evictions": The server deletes other keys to make room.
- * - "expiry": The server deletes at once what is written, as Kafka's retention does with old records.
- * - "openFiles": A program still writes a file that leaves its path.
- */
-export type SideLossKind = "evictions" | "expiry" | "openFiles";
-
-export interface SideLoss {
-  readonly kind: SideLossKind;
-  /** Whole sentences, with the figures or names that the prediction rests on. */
-  readonly what: Text;
-}
 
 /** A value that an edit writes, as the views will show it. */
 export interface ValuePreview {

@@ -1,6 +1,7 @@
 import type { Address } from "../address";
 import type { Differences, RestoreGroups } from "../edits/restore-groups";
 import type { Text } from "../text";
+import type { SideLoss } from "./side-loss";
 import type { ImportInput } from "./transfer";
 
 /** Two exports of the same places, both with `isCheckpoint`. */
@@ -27,6 +28,8 @@ export interface RestoreInput {
 export interface RestoreComparison {
   readonly differences: Differences;
   readonly warnings: readonly RestoreWarning[];
+  /** See `EditPlan.sideLosses`. */
+  readonly sideLosses?: readonly SideLoss[];
   /** True if there are newer records, so that `skipsNewRecords` makes a difference. */
   readonly hasNewRecords?: boolean;
   /** Why the data suggests another server than the saved one, even if its identity is the same. */

@@ -1,5 +1,6 @@
 // A plain yes accepts what an edit does to its targets. A loss elsewhere needs a choice of its own.
-import type { EditPlan, SideLoss, SideLossKind } from "../contract/edit";
+import type { EditPlan } from "../contract/edit";
+import type { SideLoss, SideLossKind } from "../contract/side-loss";
 import { Failure } from "../failure";
 import { advise, joinSentences, type Text, text } from "../text";
 

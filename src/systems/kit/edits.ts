@@ -10,11 +10,11 @@ import type {
   EditStep,
   InputProblem,
   KeptDocument,
-  SideLossKind,
   Template,
   ValuePreview,
 } from "../../core/contract/edit";
 import type { RestoreComparison, RestoreInput } from "../../core/contract/restore";
+import type { SideLossKind } from "../../core/contract/side-loss";
 import type { Access } from "../../core/contract/system";
 import type { ImportInput, ImportOptions } from "../../core/contract/transfer";
 import type { SavedEdit, StateDocument, UndoCopy } from "../../core/contract/undo";

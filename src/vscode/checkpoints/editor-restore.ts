@@ -1,5 +1,6 @@
 import { debug, l10n } from "vscode";
 import { root } from "../../core/address";
+import { listKinds, nameOutcome } from "../../core/edits/side-losses";
 import { type Text, text } from "../../core/text";
 import { formatPlaces } from "../../core/wording/place-names";
 import { applyRestore, type RestoreOutcome } from "../../observer/edits/checkpoints/apply-restore";
@@ -8,6 +9,7 @@ import type { CheckpointStore } from "../../observer/edits/checkpoints/checkpoin
 import {
   assertRestorable,
   type DoubtedServer,
+  listSideLosses,
   type PlannedRestore,
   planAgain,
   planRestore,
@@ -101,7 +103,8 @@ export class EditorRestore {
   private async confirm(restore: PendingRestore | undefined): Promise<void> {
     if (!restore) return;
     const { planned, warnings } = restore;
-    const [button, showPlan] = [localize(restore.button), l10n.t("Show Plan")];
+    const losses = listSideLosses(planned);
+    const [button, showPlan] = [localize(nameOutcome(restore.button, losses)), l10n.t("Show Plan")];
     const { lines, footer } = describeRestore(planned, warnings);
     const containers = await Promise.all(
       planned.parts.map(({ part }) => nameContainers(this.host.services.observer, part.places[0])),
@@ -110,7 +113,8 @@ export class EditorRestore {
       question: formatQuestion(planned.checkpoint),
       lines,
       footer: [...footer, ...containers.flat()],
-      buttons: [button, showPlan],
+      // Enter must not accept a side loss.
+      buttons: losses.length ? [showPlan, button] : [button, showPlan],
     });
     if (chosen === button) return this.apply(restore);
     if (chosen !== showPlan) return;
@@ -125,7 +129,11 @@ export class EditorRestore {
     const profile = root(planned.parts[0]?.part.places[0].profile ?? "", "");
     const outcome = await this.runAlone(() =>
       host.editor.applyConfirmed(RESTORING, profile, (progress, signal) =>
-        applyRestore({ observer: host.services.observer, store, progress, signal }, planned),
+        applyRestore(
+          { observer: host.services.observer, store, progress, signal },
+          planned,
+          listKinds(listSideLosses(planned)),
+        ),
       ),
     );
     this.closePanel();

@@ -39,6 +39,10 @@ export function listWarnings({ checkpoint, parts }: PlannedRestore, own: readonl
     gap === undefined ? [] : text("What cannot be read now in {0} stays as it is. {1}", formatPlaces(part.places), gap),
   );
   return [
+    ...toWarnings(
+      "loss",
+      parts.flatMap(({ sideLosses = [] }) => sideLosses.map(({ what }) => what)),
+    ),
     ...toWarnings("warning", [...own, ...describeGaps(checkpoint), ...unread]),
     ...parts.flatMap(({ warnings }) => warnings),
     ...toWarnings("note", [text("The undo copy lacks what is written during the restore. Stop your program first.")]),

@@ -3,11 +3,14 @@
 // 2. It plans again from that copy, so that it reverts writes since the confirmation too, and only what the copy has.
 // 3. It writes. A connection that fails does not stop the others, since restoring again repeats only what still differs.
 // 4. It reads the servers once more, and names what still differs.
+
 import type { EditOutcome, RestorePlan } from "../../../core/contract/edit";
 import type { RestoreWarning } from "../../../core/contract/restore";
+import type { SideLossKind } from "../../../core/contract/side-loss";
 import { describeRemaining, formatAmount } from "../../../core/edits/difference-words";
 import { joinOutcomes, NO_OUTCOME } from "../../../core/edits/edit-plan";
 import type { Difference, Differences } from "../../../core/edits/restore-groups";
+import { requireAccepted } from "../../../core/edits/side-losses";
 import { asFailure, Failure, formatReason } from "../../../core/failure";
 import { plural, type Text, text, time } from "../../../core/text";
 import { formatPlaces } from "../../../core/wording/place-names";
@@ -38,8 +41,15 @@ interface Step {
   readonly plan: RestorePlan;
 }
 
-/** Applies a confirmed restore. Rejects only if nothing was written. */
-export async function applyRestore(call: CheckpointCall, planned: PlannedRestore): Promise<RestoreOutcome> {
+/**
+ * Applies a confirmed restore. Rejects only if nothing was written.
+ * @param accepted See `EditPlan.apply`.
+ */
+export async function applyRestore(
+  call: CheckpointCall,
+  planned: PlannedRestore,
+  accepted: readonly SideLossKind[] = [],
+): Promise<RestoreOutcome> {
   const { observer, store } = call;
   const { checkpoint, skipsNewRecords } = planned;
   assertWritable(observer, checkpoint);
@@ -50,8 +60,8 @@ export async function applyRestore(call: CheckpointCall, planned: PlannedRestore
     planned.parts.map(({ part }) => part.groups.choices),
   );
   const undo = await saveUndoCopy(call, planned, earlier);
-  const written = await planFromCopy(call, planned, undo).then(
-    (steps) => writeAll(call, steps),
+  const written = await planFromCopy(call, planned, undo, accepted).then(
+    (steps) => writeAll(call, steps, accepted),
     async (error: unknown) => {
       await store.delete(undo.folder).catch(() => {});
       throw error;
@@ -112,10 +122,12 @@ async function planFromCopy(
   call: CheckpointCall,
   { parts, skipsNewRecords }: PlannedRestore,
   undo: Checkpoint,
+  accepted: readonly SideLossKind[],
 ): Promise<Step[]> {
   const steps: Step[] = [];
   for (const confirmed of parts) {
     const plan = await planPart(call, confirmed.part, getPartFile(undo.folder, steps.length), { skipsNewRecords });
+    requireAccepted(plan.sideLosses, accepted);
     const known = new Set(confirmed.warnings.map(identifyWarning));
     const loss = plan.warnings.find((warning) => warning.level === "loss" && !known.has(identifyWarning(warning)));
     if (loss)
@@ -140,7 +152,11 @@ const identifyWarning = ({ text: sentence }: RestoreWarning): string =>
  * Applies the plan of each step, and joins the outcomes.
  * @param steps The steps to apply. The array is emptied, so that a large plan is not in memory during the check.
  */
-async function writeAll({ observer, progress, signal }: CheckpointCall, steps: Step[]): Promise<EditOutcome> {
+async function writeAll(
+  { observer, progress, signal }: CheckpointCall,
+  steps: Step[],
+  accepted: readonly SideLossKind[],
+): Promise<EditOutcome> {
   const outcomes: EditOutcome[] = [];
   const total = steps.length;
   let late = 0;
@@ -151,7 +167,7 @@ async function writeAll({ observer, progress, signal }: CheckpointCall, steps: S
     const report: typeof progress = (step) => progress({ ...step, fraction: (index + (step.fraction ?? 0)) / total });
     try {
       refuseProduction(observer, places);
-      outcomes.push(signal.aborted ? { ...NO_OUTCOME, left } : await plan.apply(report, signal));
+      outcomes.push(signal.aborted ? { ...NO_OUTCOME, left } : await plan.apply(report, signal, undefined, accepted));
       late += Math.max(0, plan.differences.count(...CHANGES) - confirmed.differences.count(...CHANGES));
     } catch (error) {
       outcomes.push({ ...NO_OUTCOME, failed: [asFailure(error)], left });

@@ -56,8 +56,8 @@ export function comparePart(call: CheckpointCall, part: RestorePart, options: Co
   return call.store.withDraft(async (folder) => {
     const file = getPartFile(folder, 0);
     const { gaps } = await exportCurrent(call, part, file);
-    const { differences, warnings, hasNewRecords, doubt } = await planPart(call, part, file, options);
-    return { part, gaps, differences, warnings, hasNewRecords, doubt };
+    const { differences, warnings, sideLosses, hasNewRecords, doubt } = await planPart(call, part, file, options);
+    return { part, gaps, differences, warnings, sideLosses, hasNewRecords, doubt };
   });
 }
 

@@ -1,6 +1,8 @@
 // A restore compares the servers with the checkpoint three times: for the confirmation (here), for the writes, and to
 // check the result (both in `apply-restore.ts`).
+
 import { type Address, findCommonPlace } from "../../../core/address";
+import type { SideLoss } from "../../../core/contract/side-loss";
 import type { Difference } from "../../../core/edits/restore-groups";
 import { RestoreGroups } from "../../../core/edits/restore-groups";
 import { Failure } from "../../../core/failure";
@@ -146,3 +148,6 @@ export function listDifferences({ parts }: PlannedRestore): readonly LocatedDiff
     return differences.all.map((one) => ({ ...one, isAnywhere, place: `${owner} ${one.group.database}`.trimEnd() }));
   });
 }
+
+export const listSideLosses = ({ parts }: PlannedRestore): readonly SideLoss[] =>
+  parts.flatMap(({ sideLosses = [] }) => sideLosses);
