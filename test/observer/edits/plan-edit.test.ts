@@ -23,7 +23,7 @@ describe("the rest of an edit", () => {
         writes++;
         return { ...NO_OUTCOME, rest: { apply } as EditPlan };
       };
-      const first = await guardApply(sessions, root("dev", "kafka"), connection, apply)(() => {}, NEVER);
+      const first = await guardApply(sessions, root("dev", "kafka"), connection, { apply })(() => {}, NEVER);
       const second = await first.rest?.apply(() => {}, NEVER);
       connection = { profile: { name: "dev", access } } as Connection;
       await assert.rejects(async () => second?.rest?.apply(() => {}, NEVER), { code });
@@ -35,10 +35,11 @@ describe("an edit whose connection is closed while it runs", () => {
   function apply({ changesProfile = false, unconfirmed = false }) {
     let connection = { profile: { name: "dev", access: "edit" } } as Connection;
     const sessions = { connection: () => connection, actions: new ActionLog() } as unknown as Sessions;
-    return guardApply(sessions, root("dev", "kafka"), connection, async () => {
+    const fail = async () => {
       if (changesProfile) connection = { ...connection };
       throw new Failure({ code: "closed", what: verbatim("The broker hung up."), unconfirmed });
-    })(() => {}, NEVER);
+    };
+    return guardApply(sessions, root("dev", "kafka"), connection, { apply: fail })(() => {}, NEVER);
   }
 
   it("names a changed profile as the cause, and otherwise the server", async () => {
@@ -49,5 +50,34 @@ describe("an edit whose connection is closed while it runs", () => {
   it("stays unconfirmed if a change may have been sent", async () => {
     const { failed } = await apply({ changesProfile: true, unconfirmed: true });
     assert.equal(failed[0]?.unconfirmed, true);
+  });
+});
+
+describe("an edit that predicts a loss elsewhere", () => {
+  const connection = { profile: { name: "dev", access: "edit" } } as Connection;
+  const sessions = { connection: () => connection, actions: new ActionLog() } as unknown as Sessions;
+  const sideLosses = [
+    { kind: "evictions", what: verbatim("Keys would go.") },
+    { kind: "expiry", what: verbatim("Records would go.") },
+  ] as const;
+
+  it("goes ahead only if each kind of loss is accepted", async () => {
+    let writes = 0;
+    const write = async () => {
+      writes++;
+      return NO_OUTCOME;
+    };
+    const apply = guardApply(sessions, root("dev", "kafka"), connection, { apply: write, sideLosses });
+    await assert.rejects(
+      apply(() => {}, NEVER),
+      /Keys would go. Records would go./,
+    );
+    await assert.rejects(
+      apply(() => {}, NEVER, undefined, ["evictions"]),
+      /be lost. Records would go./,
+    );
+    assert.equal(writes, 0);
+    await apply(() => {}, NEVER, undefined, ["evictions", "expiry"]);
+    assert.equal(writes, 1);
   });
 });
