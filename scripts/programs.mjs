@@ -1,10 +1,11 @@
 // The programs that this project needs in addition to Node, and how to find them. Plain Node: nothing is installed yet.
 import { spawnSync } from "node:child_process";
-import { accessSync, constants, existsSync, statSync } from "node:fs";
+import { accessSync, constants, existsSync, globSync, statSync } from "node:fs";
 import { machine } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 
 const OLDEST_JAVA = 17;
+const LAST_JAVA_WITH_SECURITY_MANAGER = 23;
 const OLDEST_REDIS = 7;
 
 /**
@@ -37,6 +38,14 @@ export const PROGRAMS = [
     unpacked: ["usr/lib/jvm/*/bin/java", "usr/lib/jvm/*/bin/keytool"],
     bundled: /^openjdk-/,
     conda: { spec: `openjdk=${OLDEST_JAVA}`, commands: ["java", "keytool"] },
+  },
+  {
+    id: "olderJava",
+    name: `Java ${OLDEST_JAVA} to ${LAST_JAVA_WITH_SECURITY_MANAGER}, beside a newer one`,
+    look: () => (findOlderJava() ? undefined : ""),
+    debian: ["openjdk-17-jre-headless|openjdk-21-jre-headless"],
+    brew: "temurin@21",
+    pacman: "jdk21-openjdk",
   },
   {
     id: "maven",
@@ -235,6 +244,16 @@ export function rabbitFolder() {
 
 /** The command that runs Java. */
 export const java = () => (process.env.JAVA_HOME ? join(process.env.JAVA_HOME, "bin", "java") : "java");
+
+/** A Java for Cassandra and Spark 3, which need a security manager: the default one, or else another installed one. */
+export function findOlderJava() {
+  const installed = globSync(["/usr/lib/jvm/*/bin/java", "/Library/Java/JavaVirtualMachines/*/Contents/Home/bin/java"]);
+  for (const command of [java(), ...installed.sort()]) {
+    const version = javaVersion(spawnSync(command, ["-version"], { encoding: "utf8" }).stderr ?? "") ?? 0;
+    if (version >= OLDEST_JAVA && version <= LAST_JAVA_WITH_SECURITY_MANAGER) return command;
+  }
+  return undefined;
+}
 
 function javaProblem() {
   const { status, stderr } = spawnSync(java(), ["-version"], { encoding: "utf8" });

@@ -13,10 +13,10 @@ const run = promisify(execFile);
 const COMPILER = { name: "ecj-3.40.0", artifacts: ["org.eclipse.jdt:ecj:3.40.0"] } as const;
 
 /** The command that runs Java. Call it once for each JVM, because the test runner counts the calls. */
-export function countedJava(): string {
+export function countedJava(command = java()): string {
   // The file of the caller tells which kind of JVM it is.
   tally("jvm", /([^\\/]+)\.[jt]s:\d/.exec(new Error().stack?.split("\n")[2] ?? "")?.[1]);
-  return java();
+  return command;
 }
 
 export interface JavaSources {

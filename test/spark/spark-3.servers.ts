@@ -1,10 +1,11 @@
-// @needs hdfs java python
+// @needs hdfs java:older python
 
 import assert from "node:assert/strict";
 import { LIBS } from "../../dev/servers/folders";
 import { fetchLibrary } from "../../dev/servers/maven";
 import { python } from "../../dev/servers/python";
 import { servers } from "../../dev/servers/shared";
+import { findOlderJava } from "../../scripts/programs.mjs";
 import { hasCode } from "../../src/core/failure";
 import type { Observer } from "../../src/observer/observer";
 import type { SparkQuestion } from "../../src/tables/spark/question";
@@ -62,7 +63,13 @@ describe("Spark 3.5 with Delta Lake and Iceberg", () => {
       "spark.sql.catalog.lake.type": "hadoop",
       "spark.sql.catalog.lake.warehouse": `${hdfs.fs}/${TOP}`,
     };
-    spark = await startOwnSpark({ packages: PYSPARK_3, zone: "Asia/Kolkata", jars: [`${plugins}/*`], settings });
+    spark = await startOwnSpark({
+      packages: PYSPARK_3,
+      java: findOlderJava(),
+      zone: "Asia/Kolkata",
+      jars: [`${plugins}/*`],
+      settings,
+    });
     await writeRandomTables(hdfs, spark.url, TOP, 3);
     await runPySpark(["-c", WRITE_LAKES, spark.url, `${hdfs.fs}/${TOP}`]);
     observer = keepSparkSession(observeLake(hdfs, { spark: spark.url }));

@@ -1,10 +1,10 @@
-import { execFile, spawnSync } from "node:child_process";
+import { execFile } from "node:child_process";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
 import { Client, types } from "cassandra-driver";
-import { java, javaVersion } from "../../../scripts/programs.mjs";
+import { findOlderJava } from "../../../scripts/programs.mjs";
 import { DAY, numbers, ordersUntil, PRODUCTS, pick } from "../../shop/catalogue";
 import { countedJava } from "../java";
 import { type Coordinate, fetchLibrary, QUICK_JVM } from "../maven";
@@ -45,7 +45,7 @@ export async function startCassandra(
 ): Promise<void> {
   let daemon = running(NAME, dir);
   if (!daemon) {
-    const manager = securityManager();
+    const command = requireJava();
     const artifact: Coordinate = `org.apache.cassandra:cassandra-all:${version}`;
     const name = `cassandra-${version}`;
     if (!existsSync(join(libs, name))) log?.("downloading (66 MB)");
@@ -63,7 +63,7 @@ export async function startCassandra(
     ];
     const args = [
       ...OPTIONS,
-      ...manager,
+      "-Djava.security.manager=allow",
       ...options,
       ...(isDurable ? [] : NO_FLUSHES),
       ...jvm,
@@ -71,7 +71,7 @@ export async function startCassandra(
       join(jars, "*"),
       "org.apache.cassandra.service.CassandraDaemon",
     ];
-    daemon = await launch({ name: NAME, dir, command: countedJava(), args, cwd: dir });
+    daemon = await launch({ name: NAME, dir, command, args, cwd: dir });
   }
   // The first login is possible a moment later.
   const isReady = async () => (await isListening(port)) && (!awaitsLogin || withCql(port, async () => true));
@@ -84,25 +84,18 @@ export async function nodetool({ libs, dir }: Place, jmxPort: number, ...args: r
   const node = ["-h", "127.0.0.1", "-p", `${jmxPort}`];
   // It formats numbers by the locale, and keeps a history in the home folder.
   const options = ["-Duser.language=en", "-Duser.country=US", `-Duser.home=${dir}`];
-  return (await promisify(execFile)(countedJava(), [...OPTIONS, ...options, ...tool, ...node, ...args])).stdout;
+  return (await promisify(execFile)(requireJava(), [...OPTIONS, ...options, ...tool, ...node, ...args])).stdout;
 }
 
-const versionOfJava = (): number =>
-  javaVersion(spawnSync(java(), ["-version"], { encoding: "utf8" }).stderr ?? "") ?? 17;
+const NO_JAVA = "Cassandra runs on Java 17 to 23. Install one of them beside the newer one, or set JAVA_HOME to it.";
 
-/** Why Cassandra does not run here; undefined if it does. It needs a security manager, which Java has until 23. */
-export function cassandraProblem(): string | undefined {
-  const version = versionOfJava();
-  return version < 24
-    ? undefined
-    : `Cassandra runs on Java 17 to 23, and this is ${version}: set JAVA_HOME to an older one.`;
-}
+/** Why Cassandra does not run here; undefined if it does. */
+export const cassandraProblem = (): string | undefined => (findOlderJava() ? undefined : NO_JAVA);
 
-/** Since 18, Java has to be asked for one. */
-function securityManager(): readonly string[] {
-  const problem = cassandraProblem();
-  if (problem) throw new Error(problem);
-  return versionOfJava() >= 18 ? ["-Djava.security.manager=allow"] : [];
+function requireJava(): string {
+  const command = findOlderJava();
+  if (!command) throw new Error(NO_JAVA);
+  return countedJava(command);
 }
 
 const opened = (option: string, module: string, packages: readonly string[]): readonly string[] =>

@@ -1,5 +1,5 @@
 import { mkdirSync } from "node:fs";
-import { join } from "node:path";
+import { isAbsolute, join } from "node:path";
 import { LOCAL } from "../folders";
 import { countedJava } from "../java";
 import { buildJavaEnvironment } from "../java-environment";
@@ -33,6 +33,8 @@ export interface SparkOptions {
   readonly zone?: string;
   readonly settings?: Readonly<Record<string, string>>;
   readonly jars?: readonly string[];
+  /** The command of another Java than the default one. */
+  readonly java?: string | undefined;
 }
 
 export async function startSpark({ dir, port, log }: Place, options: SparkOptions = {}): Promise<void> {
@@ -65,6 +67,7 @@ export async function startSpark({ dir, port, log }: Place, options: SparkOption
     SPARK_WORKER_DIR: join(dir, "work"),
     HADOOP_USER_NAME: "hadoop",
     ...(zone && { TZ: zone }),
+    ...(options.java && isAbsolute(options.java) && { JAVA_HOME: join(options.java, "../..") }),
   });
   countedJava();
   const command = join(home, "bin", "spark-submit");

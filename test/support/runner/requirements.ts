@@ -11,7 +11,6 @@ export type Problems = ReadonlyMap<Need, string>;
 
 /** Conditions other than programs. Launchers load on demand, because they import their drivers. */
 const CHECKS: Partial<Record<Need, () => Promise<string | undefined>>> = {
-  "own:cassandra": async () => (await import("../../../dev/servers/neighbours/cassandra")).cassandraProblem(),
   "own:mongodb": async () => (await import("../../../dev/servers/neighbours/mongodb")).mongodbProblem(),
   conda: async () => (findConda() ? undefined : "Missing: micromamba, mamba or conda, to fetch other server versions."),
 };
