@@ -7,14 +7,14 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { assembleKernels } from "./assemble.mjs";
 
 const top = join(dirname(fileURLToPath(import.meta.url)), "..");
-export const OLDEST_NODE = "20.19";
+const OLDEST_NODE = "26";
 
 /** Throws where this Node is too old or npm fails; the message is one line with the way out. */
 export async function install(progress = console.log, folder = top) {
   const { node } = process.versions;
   if (node.localeCompare(OLDEST_NODE, "en", { numeric: true }) < 0) {
     throw new Error(
-      `This is Node ${node}, and ${OLDEST_NODE} or newer is needed. Install one (nodejs.org, or: nvm install --lts).`,
+      `This is Node ${node}, and ${OLDEST_NODE} or newer is needed. Install one (nodejs.org, or: nvm install ${OLDEST_NODE}).`,
     );
   }
   await installPackages(progress, folder);

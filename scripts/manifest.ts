@@ -1,7 +1,6 @@
 // Generates `contributes` and `activationEvents` of package.json, the texts of fields in package.nls, and tables of the
 // manual from the systems and features. `npm run manifest` writes; a test checks that nothing is left to write.
 
-import "../src/core/built-ins";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Edit } from "../src/core/contract/edit";

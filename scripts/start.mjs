@@ -26,7 +26,6 @@ await run(async () => {
   const { values: options } = parseArgs({ options: OPTIONS });
   if (options.help) return console.log(USAGE);
   assertServersRun();
-  if (process.platform === "darwin") assertWindowOpens(options.browser);
   const unavailable = provideServerPrograms();
   await install();
   await build();
@@ -50,18 +49,6 @@ function provideServerPrograms() {
   if (!reason) return {};
   if (!onPath("redis-server")) throw new Error([...missing.values()].join("\n"));
   return { Kafka: reason, HDFS: reason };
-}
-
-/**
- * VS Code in the browser brings its own Node only on Linux.
- * @param {boolean} browser
- */
-function assertWindowOpens(browser) {
-  const { node } = process.versions;
-  if (Number.parseInt(node, 10) >= 22 || (!browser && onPath("code"))) return;
-  throw new Error(
-    `VS Code in the browser needs Node 22 or newer on macOS, and this is ${node}. Install a newer Node, or put desktop VS Code's "code" command on the PATH.`,
-  );
 }
 
 async function build() {

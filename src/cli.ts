@@ -1,6 +1,5 @@
 // The entry point of the program `cluster-observer`, built as dist/cli.js. It connects `main` to the process.
 
-import "./core/built-ins";
 import { constants } from "node:os";
 import { printUncaught } from "./cli/bugs";
 import { EXIT } from "./cli/exit-codes";

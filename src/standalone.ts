@@ -1,6 +1,5 @@
 // The entry point for plain Node, built as dist/observer.js: the observer with the smallest possible host.
 
-import "./core/built-ins";
 import type { ClusterObserverApi } from "./api";
 import { createApi } from "./observer/create-api";
 import { exactJson } from "./observer/operations/exact-json";

@@ -31,7 +31,7 @@ jobs:
       - uses: actions/checkout@v5
         with: { fetch-depth: 0 }
       - uses: actions/setup-node@v5
-        with: { node-version: 24, cache: npm }
+        with: { node-version: 26, cache: npm }
       - uses: actions/cache@v4
         with:
           path: |
@@ -73,7 +73,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - if: runner.os == 'Linux'
         run: xvfb-run -a npm test -- desktop
       - if: runner.os != 'Linux'

@@ -1,4 +1,3 @@
-import "../../src/core/built-ins";
 import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { parseArgs } from "node:util";

@@ -1,13 +1,12 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { shellQuote } from "../../scripts/setup/commands.mjs";
-import { provideNode } from "../../scripts/setup/node.mjs";
 import { REPOSITORY } from "../servers/folders";
 
-/** Makes `npx cluster-observer` run the current build in a folder, also where the user's Node is too old for it. */
+/** Makes `npx cluster-observer` run the current build in a folder. */
 export async function installCommandLine(workspace: string): Promise<void> {
   const file = join(workspace, "node_modules", ".bin", "cluster-observer");
-  const command = [await provideNode(), join(REPOSITORY, "dist", "cli.js")].map(shellQuote).join(" ");
+  const command = [process.execPath, join(REPOSITORY, "dist", "cli.js")].map(shellQuote).join(" ");
   mkdirSync(dirname(file), { recursive: true });
   // After an `npm install` of the package, this is a link into it.
   rmSync(file, { force: true });

@@ -14,7 +14,6 @@ import { fillRedis } from "../shop/sessions";
 /**
  * Writes the tutorial's data and those of a small example shop to the given servers, only once:
  * later changes by the user stay. The data are the same on every machine, apart from the dates.
- * Nothing here may need zstd, since `npm start` also runs on Node 20.
  */
 export async function fillExamples(
   servers: Partial<Servers>,

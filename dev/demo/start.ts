@@ -1,4 +1,3 @@
-import "../../src/core/built-ins";
 import { join } from "node:path";
 import {
   clusterStatus,

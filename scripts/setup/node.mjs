@@ -1,10 +1,9 @@
-// Tests and benchmarks run the extension's code, which needs a Node at least as new as that of VS Code.
+// Starts this Node, and fetches that of the oldest editor, on which the extension's code must also run.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import zlib from "node:zlib";
 import { npm } from "../install.mjs";
 
 /** The Node of the oldest supported VS Code, 1.101. */
@@ -17,25 +16,14 @@ const PACKAGE = `node-${SYSTEM}-${arch}`;
 const PROGRAM = join("node_modules", PACKAGE, "bin", platform === "win32" ? "node.exe" : "node");
 
 /**
- * Runs a Node that is new enough in the repository, and returns its exit code.
+ * Runs Node in the repository, and returns its exit code.
  * @param {readonly string[]} args
  */
 export async function runNode(args) {
-  const child = spawn(await provideNode(), args, { cwd: top, stdio: "inherit" });
+  const child = spawn(process.execPath, args, { cwd: top, stdio: "inherit" });
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => child.kill(signal));
   const [code] = await once(child, "exit");
   return code ?? 1;
-}
-
-/** Returns the path of a Node that is new enough: this one, or else one from npm. */
-export async function provideNode() {
-  // zstd, added in 22.15, is the newest part of Node that the extension uses.
-  return "zstdDecompressSync" in zlib ? process.execPath : fetchNode(readWorkbenchVersion());
-}
-
-function readWorkbenchVersion() {
-  const workbench = JSON.parse(readFileSync(join(top, "dev/workbench/code-server/package.json"), "utf8"));
-  return workbench.optionalDependencies[PACKAGE] ?? "24";
 }
 
 /**

@@ -20,8 +20,8 @@ export function readTrustedCertificates() {
   const files = [process.env.NODE_EXTRA_CA_CERTS, process.env.SSL_CERT_FILE, ...SYSTEM_BUNDLES];
   const pem = [
     ...tls.rootCertificates,
-    // The keychain of macOS. Node 20 cannot read it.
-    ...(tls.getCACertificates?.("system") ?? []),
+    // The keychain of macOS.
+    ...tls.getCACertificates("system"),
     ...files.map((file) => (file && existsSync(file) ? readFileSync(file, "utf8") : "")),
   ].join("\n");
   const bodies = new Set(pem.match(PEM_BODY)?.map((body) => body.replace(/\s/g, "")));

@@ -2,7 +2,6 @@ import { once } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseAddress } from "../core/address";
 import { errorMessage, hasCode, isFailure } from "../core/failure";
-import { isNodeBefore } from "../core/node-version";
 import { withoutSecrets } from "../core/secrets/known-secrets";
 import { mayBeBug, noteUnexpected } from "../core/unexpected-errors";
 import type { Observer } from "../observer/observer";
@@ -27,7 +26,7 @@ import { withBufferRoom, withYoungLimit } from "./young-generation";
 
 /** How long the end of the program waits for its connections to close. */
 const CLOSE_TIMEOUT_MS = 1_000;
-const MIN_NODE = "20.19";
+const MIN_NODE = 26;
 /** The commands that keep or move millions of items. They give up some speed for a lower peak of memory. */
 const MEMORY_LIMITED: ReadonlySet<CommandName> = new Set(["changes", "export", "import"]);
 
@@ -68,7 +67,7 @@ export async function run(args: readonly string[], io: Io): Promise<number> {
     if (mayBeBug(error) && !printsStacks(args, io)) printDebugHint(terminal);
     // An old Node explains no refused connection or missing key.
     const isUnexplained = !isFailure(error) || hasCode(error, "unknown");
-    if (isUnexplained && isNodeBefore(MIN_NODE))
+    if (isUnexplained && Number.parseInt(process.versions.node, 10) < MIN_NODE)
       printWarning("note", `This is Node ${process.versions.node}. The program needs ${MIN_NODE} or later.`, terminal);
     return EXIT.failure;
   } finally {

@@ -1,10 +1,12 @@
 // @needs git own:redis kafka openssl
 
 import assert from "node:assert/strict";
+import { exec } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { promisify } from "node:util";
 import { zstdCompressSync } from "node:zlib";
 import { Client } from "@modelcontextprotocol/client";
 import { StdioClientTransport } from "@modelcontextprotocol/client/stdio";
@@ -13,8 +15,8 @@ import { REPOSITORY } from "../../dev/servers/folders";
 import { freePort } from "../../dev/servers/process";
 import { servers } from "../../dev/servers/shared";
 import { commit } from "../../dev/shop/commit";
+import { fetchNode, OLDEST_EDITOR_NODE } from "../../scripts/setup/node.mjs";
 import { systems } from "../../src/systems/index";
-import { fetchOldestNode, OLDEST_VERSION, runOnOldestNode as run } from "../support/oldest-node";
 import { copyProject } from "../support/vsix";
 import { Tools } from "../systems/kafka/tools";
 import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
@@ -30,6 +32,12 @@ export const list = (api: ClusterObserverApi): Promise<ApiPage> => api.list(Uri.
 // @ts-expect-error: accepted only if the types are lost
 export const wrong = (api: ClusterObserverApi) => api.list(1);
 `;
+
+/** Fails with the command's output. It uses a shell, because npm is a batch file on Windows. */
+const run = (cwd: string, command: string, variables = {}) =>
+  promisify(exec)(command, { cwd, env: { ...process.env, ...variables }, timeout: TIMEOUT_MS }).catch(
+    ({ message, stdout }) => assert.fail(message + stdout),
+  );
 
 describe("npm install of the git repository", () => {
   let work: string;
@@ -71,16 +79,7 @@ describe("npm install of the git repository", () => {
     assert.equal(stdout, '{"values":["NEW"],"count":2}\n');
   });
 
-  it("leaves the globals of a newer Node alone", async () => {
-    writeFileSync(
-      join(consumer, "globals.cjs"),
-      'require("cluster-observer/dist/observer.js"); console.log("__core-js_shared__" in globalThis);',
-    );
-    assert.equal((await run(consumer, `"${process.execPath}" globals.cjs`)).stdout, "false\n");
-    assert.equal((await run(consumer, "node globals.cjs")).stdout, "true\n");
-  });
-
-  describe(`on Node ${OLDEST_VERSION}`, () => {
+  describe("the installed program", () => {
     const tools = new Tools(servers().kafka);
     const program = "node_modules/cluster-observer/dist/cli.js";
     const call = async (line: string, variables = {}) =>
@@ -136,15 +135,15 @@ describe("npm install of the git repository", () => {
     ] as const)
       it(`runs ${line}`, async () => assert.match(await call(line), expected));
 
-    it("trusts NODE_EXTRA_CA_CERTS, and says that it cannot read the system's authorities", async () => {
+    it("trusts NODE_EXTRA_CA_CERTS", async () => {
       const line = "read cluster://p/tls/0/city";
       assert.match(await call(line, { NODE_EXTRA_CA_CERTS: authority.file("ca.crt") }), /Lyon/);
-      await assert.rejects(call(line), /authorities need Node.js 22.15/);
+      await assert.rejects(call(line), /private CA/);
     });
 
-    it("says that it cannot read zstd", async () => {
+    it("reads zstd", async () => {
       writeFileSync(join(consumer, "orders.csv.zst"), zstdCompressSync("id,status\n1,NEW\n"));
-      await assert.rejects(call("count orders.csv.zst --by value.status"), /Node.js 20.19.0\) has no zstd support/);
+      assert.match(await call("count orders.csv.zst --by value.status"), /NEW/);
     });
 
     it("gives a script the API", async () => {
@@ -154,10 +153,12 @@ describe("npm install of the git repository", () => {
       assert.equal((await run(consumer, "node script.cjs")).stdout, "lock:report\n");
     });
 
-    it("serves an agent", async () => {
+    it("serves an agent on the Node of the oldest editor, which starts it too", async () => {
       const client = new Client({ name: "test", version: "1" });
       const args = [program, "mcp", "--profiles", "profiles.json"];
-      await client.connect(new StdioClientTransport({ command: await fetchOldestNode(), args, cwd: consumer }));
+      await client.connect(
+        new StdioClientTransport({ command: await fetchNode(OLDEST_EDITOR_NODE), args, cwd: consumer }),
+      );
       const request = { name: "lag", arguments: { address: "cluster://p/kafka", groups: [TOPIC] } };
       const { content } = await client.callTool(request, { timeout: TIMEOUT_MS }).finally(() => client.close());
       assert.match(JSON.stringify(content), /STOPPED/);

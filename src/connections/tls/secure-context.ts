@@ -1,4 +1,3 @@
-import { readFileSync } from "node:fs";
 import {
   createSecureContext,
   getCACertificates,
@@ -83,18 +82,7 @@ function throwMismatch(keyField: string, certificateField: string): never {
   );
 }
 
+/** The default ones are Node's public authorities, and those in NODE_EXTRA_CA_CERTS. */
 const listMachineAuthorities = (system: readonly string[]): string[] => [
-  ...new Set([...listNodeAuthorities(), ...system].map((pem) => pem.trim())),
+  ...new Set([...getCACertificates("default"), ...system].map((pem) => pem.trim())),
 ];
-
-/** Lists Node's public authorities, and those in NODE_EXTRA_CA_CERTS. Before 22.15, Node lists only the public ones. */
-function listNodeAuthorities(): readonly string[] {
-  if (typeof getCACertificates === "function") return getCACertificates("default");
-  const extra = process.env.NODE_EXTRA_CA_CERTS;
-  try {
-    return extra ? [...rootCertificates, readFileSync(extra, "utf8")] : rootCertificates;
-  } catch {
-    // Node also ignores a file that it cannot read, and has warned of it.
-    return rootCertificates;
-  }
-}

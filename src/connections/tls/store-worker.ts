@@ -1,4 +1,3 @@
-import "../../core/built-ins";
 import { parentPort, workerData } from "node:worker_threads";
 import type { ParseRequest } from "./file-contents";
 import { parseStore } from "./parse-store";

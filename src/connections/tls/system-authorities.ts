@@ -38,8 +38,6 @@ export class SystemAuthorities {
 
 /** macOS evaluates the trust of each certificate, which can block a thread for most of a minute on a managed machine. */
 async function readInThread(): Promise<readonly string[]> {
-  // Node can read the store since 22.15.
-  if (typeof getCACertificates !== "function") return [];
   try {
     const worker = new Worker(THREAD_SOURCE, { eval: true, execArgv: [] });
     const message = once(worker, "message");

@@ -1,4 +1,3 @@
-import "../../core/built-ins";
 import { parentPort, workerData } from "node:worker_threads";
 import { type CheckedSchema, compileCheck } from "./json-schema-check";
 

@@ -79,9 +79,7 @@ function keepIdle(schema: RegisteredSchema, worker: Worker): void {
   idle.set(schema, { worker, timer: setTimeout(end, IDLE_MS).unref() });
 }
 
-function report({ violations, unsupported, skippedPatterns }: CheckResult, root: Input, problems: Problems): void {
-  if (unsupported)
-    problems.warn(root, text("Not validated against the JSON Schema: {0}", text("{0} is not supported.", unsupported)));
+function report({ violations, skippedPatterns }: CheckResult, root: Input, problems: Problems): void {
   for (const pattern of skippedPatterns)
     problems.warn(
       root,

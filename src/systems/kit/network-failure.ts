@@ -2,18 +2,8 @@ import { formatMapping, withMapping } from "../../core/address-mapping";
 import { clip, shown } from "../../core/bytes";
 import type { Server } from "../../core/contract/server";
 import { Failure, type FailureCode, type FailureParts, isFailure } from "../../core/failure";
-import { isNodeBefore } from "../../core/node-version";
 import { withoutSecrets } from "../../core/secrets/known-secrets";
-import {
-  type AddressMapping,
-  advise,
-  joinSentences,
-  type Message,
-  type Text,
-  text,
-  type Verbatim,
-  verbatim,
-} from "../../core/text";
+import { type AddressMapping, advise, type Message, type Text, text, type Verbatim, verbatim } from "../../core/text";
 import { nameField } from "../../core/wording/advice";
 import { formatHostPort, isLoopback, parseHostPort } from "./fields";
 
@@ -413,10 +403,8 @@ const has = <K extends string>(error: unknown, name: K): error is Record<K, unkn
   typeof error === "object" && error !== null && name in error;
 
 function adviseAuthority(ca: string): Text {
-  const advice = text(
+  return text(
     "If you use a private CA, set its PEM file in the field “{0}”. It must contain the root, and any intermediate certificate that the server does not send.",
     ca,
   );
-  if (!isNodeBefore("22.15")) return advice;
-  return joinSentences(advice, text("The operating system's authorities need Node.js 22.15 or later."));
 }

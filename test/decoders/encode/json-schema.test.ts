@@ -85,10 +85,14 @@ describe("validating against a JSON Schema", () => {
     ]);
   });
 
-  it("does not pass a value as valid whose schema has $dynamicRef", async () => {
-    const schema = json({ items: { $dynamicRef: "#n" }, $defs: { n: { $dynamicAnchor: "n", type: "integer" } } });
+  it("follows $dynamicRef", async () => {
+    const schema = json({
+      $schema: "https://json-schema.org/draft/2020-12/schema",
+      items: { $dynamicRef: "#n" },
+      $defs: { n: { $dynamicAnchor: "n", type: "integer" } },
+    });
     assert.deepEqual((await encoded(schema, '["x"]')).problems, [
-      "[ → warning: Not validated against the JSON Schema: $dynamicRef is not supported.",
+      '"x" → Instance type "string" is invalid. Expected "integer".',
     ]);
   });
 

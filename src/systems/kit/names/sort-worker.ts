@@ -1,4 +1,3 @@
-import "../../../core/built-ins";
 import { parentPort } from "node:worker_threads";
 import { perform, type SortTask } from "./sort-tasks";
 

@@ -1,7 +1,6 @@
 // Records what the real libraries write when they retry, promote and remove jobs. It then makes the product's changes
 // instead, and checks that a real worker runs each job once:
 // npx tsx test/core/frameworks/job-queues/record-changes.ts [PROGRAM…]
-import "../../../../src/core/built-ins";
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { writeFileSync } from "node:fs";

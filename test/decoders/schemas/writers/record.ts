@@ -2,7 +2,6 @@
  * Regenerates recordings.json. Takes the origins of two empty Apicurio registries on this machine, 2.3.1 and 3.0.9:
  * npx tsx test/decoders/schemas/writers/record.ts http://localhost:8081 http://localhost:8082
  */
-import "../../../../src/core/built-ins";
 import { execFileSync } from "node:child_process";
 import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

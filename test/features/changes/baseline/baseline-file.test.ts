@@ -26,7 +26,7 @@ const check = (content: string, writes: readonly Write[]) => [
 ];
 
 /** Other tools read the file as ordinary YAML. */
-const validator = new Validator(JSON.parse(baselineSchema()), "7");
+const validator = new Validator(JSON.parse(baselineSchema()), { defaultDraft: "7" });
 const fitsSchema = (content: string) => validator.validate(parse(content)).valid;
 
 const NAMES = ["a", "b", "c", "d", "e", "7", "x-1", "*", "# x", "null", "__proto__", " ", "é\n", "[a]", "k: v"];
