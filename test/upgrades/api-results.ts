@@ -65,9 +65,8 @@ async function callApi(api: ClusterObserverApi): Promise<Record<string, unknown>
   for (const path of [topic, `${topic}/0`, `hdfs${DIRECTORY}`]) results[`list ${path}`] = await api.list(at(path));
   results["read missing"] = await read("redis/0/upgrades:missing").catch(({ code }) => ({ code }));
   results.profiles = api.profiles();
-  // 163ce28 has neither method.
-  results.decode = await api.decode?.(at(`${topic}/0/1`));
-  results.search = (await api.search?.(at(topic), { text: "id" }))?.hits.map(({ uri }) => uri);
+  results.decode = await api.decode(at(`${topic}/0/1`));
+  results.search = (await api.search(at(topic), { text: "id" })).hits.map(({ uri }) => uri);
   return results;
 }
 

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import type { ScanResult } from "../../src/connections/import/scan";
 import { scan } from "../../src/connections/import/scan";
+import type { Values } from "../../src/core/contract/system";
 import { parseConnectionString } from "../../src/systems/connection-strings";
 import { systems } from "../../src/systems/index";
 import { fromClientProperties } from "../../src/systems/kafka/connection-string/client-properties";
@@ -45,20 +46,38 @@ export const ENVIRONMENT_FILES: Files = {
   ".env.qa": "REDIS_URL=redis://cache.qa.invalid:6379\n",
 };
 
+/** A project whose services have a random port, no port, and a fixed one. The user has connected to all of them. */
+export const SERVICE_FILES: Files = {
+  "compose.yml": `services:
+  cache: { image: "redis:7", command: redis-server --requirepass cache-phrase-7, ports: ["6379"] }
+  documents:
+    image: mongo:7
+    environment: { MONGO_INITDB_ROOT_USERNAME: ada, MONGO_INITDB_ROOT_PASSWORD: documents-phrase-7 }
+  pages: { image: memcached, ports: ["11212:11211"] }
+`,
+};
+
 /** Scans the files as if they were in the recorded workspace, since a project's state has their absolute paths. */
-export async function scanProject(files: Files): Promise<ScanResult> {
+export async function scanProject(files: Files, hasEngine = false): Promise<ScanResult> {
   const root = mkdtempSync(join(tmpdir(), "cluster-observer-upgrade-"));
   const relocate = <T extends { readonly file: string }>(one: T): T => ({
     ...one,
     file: `/home/ada/shop/${basename(one.file)}`,
   });
+  const relocateStack = (values: Values): Values =>
+    values.compose ? { ...values, compose: `/home/ada/shop/${basename(String(values.compose))}` } : values;
   try {
     for (const [name, content] of Object.entries(files)) writeFileSync(join(root, name), content);
     const set = { root, isChosen: false, files: Object.keys(files).map((name) => join(root, name)) };
-    const host = { systems, env: {}, parseConnectionString, fromClientProperties, isInDevContainer: false };
+    const host = { systems, env: {}, parseConnectionString, fromClientProperties, isInDevContainer: false, hasEngine };
     const { candidates, skipped, ports } = await scan([set], host, NEVER);
     return {
-      candidates: candidates.map((one) => ({ ...one, sources: one.sources.map(relocate) })),
+      candidates: candidates.map((one) => ({
+        ...one,
+        values: relocateStack(one.values),
+        resolved: relocateStack(one.resolved),
+        sources: one.sources.map(relocate),
+      })),
       skipped: skipped.map(relocate),
       ports: ports.map(relocate),
     };

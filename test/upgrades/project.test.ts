@@ -7,16 +7,18 @@ import type { Profile } from "../../src/connections/profile";
 import { checkProfiles } from "../../src/connections/profile-check";
 import { findComposeFile } from "../../src/connections/project/compose-file";
 import { planOffer } from "../../src/connections/project/offer";
+import { listPortClaims } from "../../src/connections/project/port-claims";
 import type { Connection, System } from "../../src/core/contract/system";
 import { Consent } from "../../src/observer/consent";
 import { findSystem, systems } from "../../src/systems/index";
 import { ProjectStore } from "../../src/vscode/profiles/project-store";
 import { Secrets } from "../../src/vscode/profiles/secrets";
-import { ACCEPTED_FILES, ENVIRONMENT_FILES, LATER_FILES, scanProject } from "./project-files";
+import { ACCEPTED_FILES, ENVIRONMENT_FILES, LATER_FILES, SERVICE_FILES, scanProject } from "./project-files";
+import eleventh from "./releases/9e43c086/stored.json";
 import eighth from "./releases/31376746/stored.json";
 import tenth from "./releases/be7cfd7e/stored.json";
 
-type Recorded = typeof eighth | typeof tenth;
+type Recorded = typeof eighth | typeof tenth | typeof eleventh;
 
 /** Returns a function that opens a window with the recorded state and secrets. Call it in a suite. */
 function useWindow(stored: Recorded) {
@@ -46,8 +48,8 @@ function useWindow(stored: Recorded) {
     const [profile = assert.fail()] = profiles;
     const connections = profiles.flatMap((one) => one.connections);
     const production = profiles.flatMap((one) => (one.production ? one.connections : []));
-    const offer = async (files: Readonly<Record<string, string>>) =>
-      planOffer(await scanProject(files), store.state, connections, secrets, production);
+    const offer = async (files: Readonly<Record<string, string>>, hasEngine = false) =>
+      planOffer(await scanProject(files, hasEngine), store.state, connections, secrets, production);
     return { project: store.state, profile, profiles, secrets, offer };
   };
 }
@@ -190,4 +192,34 @@ describe("the project's profiles of be7cfd7e", () => {
         [["shop", connection]],
       );
     });
+});
+
+describe("the project's profile of 9e43c086", () => {
+  const openWindow = useWindow(eleventh);
+  const file = "/home/ada/shop/compose.yml";
+
+  it("has the connections that follow a service, and their passwords", async () => {
+    const { profile, secrets } = openWindow();
+    assert.deepEqual(await listLogins(profile, secrets), [
+      ["cache:6379", "cache-phrase-7"],
+      ["documents:27017", "documents-phrase-7"],
+      ["localhost:11212", undefined],
+    ]);
+    assert.deepEqual(
+      profile.connections.map(({ values }) => values.compose),
+      [file, file, undefined],
+    );
+  });
+
+  it("remembers that its fixed port has reached the usual Compose project", async () => {
+    const { project, profile } = openWindow();
+    const pages = profile.connections[2] ?? assert.fail();
+    assert.deepEqual(await listPortClaims(11_212, pages, getSystem(pages), project, async () => []), [
+      { stack: { file }, service: "pages", needsUsualProject: true },
+    ]);
+  });
+
+  it("offers no server again", async () => {
+    assert.deepEqual(await openWindow().offer(SERVICE_FILES, true), { servers: [], unpublished: [] });
+  });
 });

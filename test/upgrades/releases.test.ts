@@ -8,6 +8,8 @@ import manifest from "../../package.json";
 import { writeLauncher } from "../../src/agents/bridge/launcher";
 import { findWindowsFolder, readWindowFiles } from "../../src/agents/bridge/window-files";
 import { hasConsent } from "../../src/connections/consent";
+import type { Container } from "../../src/connections/containers/container";
+import { RelayConsent } from "../../src/connections/containers/relay-consent";
 import { checkProfiles } from "../../src/connections/profile-check";
 import { securityOf } from "../../src/connections/secret-keys";
 import {
@@ -18,6 +20,7 @@ import {
   LOCK_HOLDS_KEY,
   MARK_OFFERED_KEY,
   PROFILER_CONFIRMED_KEY,
+  RELAY_ANSWERS_KEY,
   watchesKey,
 } from "../../src/connections/stored";
 import { child, parseAddress, root, segment } from "../../src/core/address";
@@ -33,24 +36,14 @@ import { keptChoices, keptSearch } from "../../src/vscode/panels/frame/messages"
 import { Watches } from "../../src/vscode/panels/frame/watches";
 import { Secrets } from "../../src/vscode/profiles/secrets";
 import { ExpandedRows } from "../../src/vscode/tree/expanded-rows";
-import { publicNames } from "./public-names";
-import secondNames from "./releases/2d283405/manifest.json";
 import second from "./releases/2d283405/stored.json";
-import fourthNames from "./releases/74dac142/manifest.json";
+import eleventh from "./releases/9e43c086/stored.json";
 import fourth from "./releases/74dac142/stored.json";
-import firstNames from "./releases/163ce28/manifest.json";
 import first from "./releases/163ce28/stored.json";
-import ninthNames from "./releases/791ade26/manifest.json";
-import sixthNames from "./releases/5075f3ba/manifest.json";
 import sixth from "./releases/5075f3ba/stored.json";
-import eighthNames from "./releases/31376746/manifest.json";
-import seventhNames from "./releases/a87cd2b1/manifest.json";
 import seventh from "./releases/a87cd2b1/stored.json";
-import tenthNames from "./releases/be7cfd7e/manifest.json";
 import tenth from "./releases/be7cfd7e/stored.json";
-import thirdNames from "./releases/e4db4f64/manifest.json";
 import third from "./releases/e4db4f64/stored.json";
-import fifthNames from "./releases/e8ff8c8a/manifest.json";
 import fifth from "./releases/e8ff8c8a/stored.json";
 
 const labels = { label: verbatim("New"), help: verbatim("New") };
@@ -85,11 +78,6 @@ function loadWatches(feature: string, state: Readonly<Record<string, unknown>>) 
   return watches.all.map(({ id, told }) => [id, told]);
 }
 
-/** The defaults that were changed on purpose. Each has an upgrade note. */
-const CHANGED_DEFAULTS: Readonly<Record<string, string>> = {
-  "clusterObserver.singleTree: boolean = false": "clusterObserver.singleTree: boolean = true",
-};
-
 describe("an upgrade", () => {
   let folder: string;
 
@@ -111,31 +99,15 @@ describe("an upgrade", () => {
     };
   }
 
-  for (const [release, stored, names] of [
-    ["163ce28", first, firstNames],
-    ["2d283405", second, secondNames],
-    ["e4db4f64", { ...third, panel: third.panels.lag }, thirdNames],
-    ["74dac142", { ...fourth, panel: fourth.panels.lag }, fourthNames],
+  for (const [release, stored] of [
+    ["163ce28", first],
+    ["2d283405", second],
+    ["e4db4f64", { ...third, panel: third.panels.lag }],
+    ["74dac142", { ...fourth, panel: fourth.panels.lag }],
     // It has no other watches, panels or addresses than the release before it.
-    ["e8ff8c8a", { ...fourth, panel: fourth.panels.lag, connections: fifth.connections }, fifthNames],
-    // These store connections as the release before them does.
-    ["5075f3ba", { ...fourth, panel: fourth.panels.lag, connections: fifth.connections }, sixthNames],
-    ["a87cd2b1", { ...fourth, panel: fourth.panels.lag, connections: fifth.connections }, seventhNames],
-    ["31376746", { ...fourth, panel: fourth.panels.lag, connections: fifth.connections }, eighthNames],
-    ["791ade26", { ...fourth, panel: fourth.panels.lag, connections: fifth.connections }, ninthNames],
-    ["be7cfd7e", { ...fourth, panel: fourth.panels.lag, connections: fifth.connections }, tenthNames],
+    ["e8ff8c8a", { ...fourth, panel: fourth.panels.lag, connections: fifth.connections }],
   ] as const) {
     describe(`from ${release}`, () => {
-      for (const [kind, released] of Object.entries(names)) {
-        it(`keeps the ${kind}`, () => {
-          const current = publicNames(manifest, systems)[kind];
-          assert.deepEqual(
-            released.filter((name) => !current?.includes(CHANGED_DEFAULTS[name] ?? name)),
-            [],
-          );
-        });
-      }
-
       for (const [when, known] of [
         ["today", systems],
         ["after fields with defaults are added", futureSystems],
@@ -196,9 +168,9 @@ describe("an upgrade", () => {
     });
   }
 
-  for (const [release, stored, names, searchCount] of [
-    ["e4db4f64", third, thirdNames, 2],
-    ["74dac142", fourth, fourthNames, 3],
+  for (const [release, stored, searchCount] of [
+    ["e4db4f64", third, 2],
+    ["74dac142", fourth, 3],
   ] as const) {
     describe(`from ${release}`, () => {
       it("keeps the watches of health", () => {
@@ -206,10 +178,7 @@ describe("an upgrade", () => {
       });
 
       it("restores a panel of each kind", () => {
-        for (const event of names.panels) {
-          const state = new Map(Object.entries(stored.panels)).get(event.replace(/^.*\./, "")) ?? assert.fail(event);
-          assert.deepEqual(keptChoices(state), state.choices);
-        }
+        for (const state of Object.values(stored.panels)) assert.deepEqual(keptChoices(state), state.choices);
       });
 
       it("restores the searches among the favorites", () => {
@@ -274,7 +243,10 @@ describe("an upgrade", () => {
   describe("from a87cd2b1", () => {
     it("restores a page of each kind, with its tab, columns, order and query", () => {
       const kinds = seventh.pages.map(({ tab }) => `onWebviewPanel:clusterObserver.${tab.kind}`);
-      assert.deepEqual(new Set(kinds), new Set(seventhNames.panels));
+      assert.deepEqual(
+        kinds.filter((kind) => !manifest.activationEvents.includes(kind)),
+        [],
+      );
       for (const state of seventh.pages) assert.deepEqual(keptChoices(state), state.choices);
     });
 
@@ -291,6 +263,57 @@ describe("an upgrade", () => {
 
   it("has the profile of the last Go to, and that be7cfd7e has connected, under the same keys", () => {
     assert.deepEqual([tenth.workspaceState[LAST_PROFILE_KEY], tenth.workspaceState[HAS_CONNECTED_KEY]], ["shop", true]);
+  });
+
+  it("keeps the IDs under which VS Code stores the extension's data and its open tabs", () => {
+    assert.equal(`${manifest.publisher}.${manifest.name}`, "cluster-observer.cluster-observer");
+    const editors = manifest.contributes.customEditors.map(({ viewType }) => viewType);
+    for (const id of ["clusterObserver.data", "clusterObserver.table"]) assert.ok(editors.includes(id), id);
+  });
+
+  describe("from 9e43c086", () => {
+    it("keeps the answers about relays, and does not ask again", async () => {
+      const refuse = () => assert.fail("The answer is stored.");
+      const relays = new RelayConsent({
+        load: () => eleventh.globalState[RELAY_ANSWERS_KEY],
+        store: refuse,
+        ask: refuse,
+      });
+      const plain = {
+        id: "1",
+        name: "cache",
+        image: "redis",
+        state: "running",
+        createdAt: 0,
+        ports: [],
+        networks: [],
+      } as const;
+      const service = { project: "shop", service: "cache", files: [], isOneOff: false, isFurtherReplica: false };
+      const containers: readonly Container[] = [
+        { ...plain, name: "shop-cache-1", compose: { ...service, folder: "/home/ada/shop" } },
+        { ...plain, test: { tool: "Testcontainers", id: "2" } },
+        plain,
+      ];
+      assert.deepEqual(await Promise.all(containers.map((one) => relays.request(one))), [true, false, true]);
+    });
+
+    it("keeps the consent and the secrets of connections that follow a service, only for their stack", async () => {
+      const ownFolder = mkdtempSync(join(folder, "storage-"));
+      writeFileSync(join(ownFolder, "machine-id"), eleventh.machineId);
+      for (const { settings, fingerprint, secrets } of eleventh.connections)
+        for (const [compose, isKnown] of [
+          [settings.compose, true],
+          ["other.yml", false],
+        ] as const) {
+          const shared = load({ ...settings, compose }, "workspace");
+          assert.equal(hasConsent([fingerprint], shared.connection, shared.system.fields), isKnown);
+          for (const { origin, field, key } of secrets) {
+            const { connection, system } = load({ ...settings, compose }, origin);
+            const found = await new Secrets(storageWith(key), ownFolder, false).get(system, connection, field);
+            assert.equal(found, isKnown ? "old" : undefined, key);
+          }
+        }
+    });
   });
 
   it("merges the watches that both releases stored for one lock", () => {

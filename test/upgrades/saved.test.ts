@@ -23,6 +23,7 @@ import { StoredHolds } from "../../src/observer/monitors/stored-holds";
 import { createPlainObserver } from "../../src/observer/plain-host";
 import { systems } from "../../src/systems/index";
 import { NEVER } from "../support/session";
+import eleventh from "./releases/9e43c086/stored.json";
 import ninth from "./releases/791ade26/stored.json";
 import sixth from "./releases/5075f3ba/stored.json";
 import eighth from "./releases/31376746/stored.json";
@@ -44,6 +45,7 @@ for (const [release, undoKeys, ports] of [
   ["31376746", 11, eighth.checkpointPorts],
   ["791ade26", 11, ninth.checkpointPorts],
   ["be7cfd7e", 11, tenth.checkpointPorts],
+  ["9e43c086", 11, eleventh.checkpointPorts],
 ] as const)
   describe(`the checkpoints of ${release}`, () => {
     const store = openStore(release);

@@ -13,6 +13,7 @@ import { told } from "../support/editor";
 import { eventually } from "../support/eventually";
 import { Undos } from "../support/undo";
 import { type EditedData, FILL_EDITED } from "./edited-data";
+import eleventh from "./releases/9e43c086/stored.json";
 import ninth from "./releases/791ade26/stored.json";
 import tenth from "./releases/be7cfd7e/stored.json";
 import { buildSavedProfile } from "./saved-data";
@@ -30,6 +31,7 @@ interface Recording {
 const RECORDINGS: Readonly<Record<string, Readonly<Record<SystemId, Recording>>>> = {
   "791ade26": ninth.undo,
   be7cfd7e: tenth.undo,
+  "9e43c086": eleventh.undo,
 };
 
 /** HDFS gives no file such a low ID. */
