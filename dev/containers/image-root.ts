@@ -17,6 +17,7 @@ import { java, onPath } from "../../scripts/programs.mjs";
 /** The shell scripts that run inside images. */
 export const SCRIPTS = join(__dirname, "scripts");
 
+const LOADER_CACHE = "/etc/ld.so.cache";
 /** What a shell script expects of a small distribution. */
 const UTILITIES =
   "cat chmod cp date dd env grep head hostname id ls mkdir mv rm sed sleep tail touch tr uname wc".split(" ");
@@ -123,6 +124,8 @@ export class ImageRoot {
     const { stdout } = spawnSync("ldd", files, { encoding: "utf8" });
     for (const library of new Set(stdout.match(/(?<=^\t(\S+ => )?)\/.*(?= \(0x)/gm)))
       if (!own || !library.startsWith(own)) this.copy(library, library);
+    // Only the cache leads to a library outside the usual folders, such as that of a newer GCC.
+    if (existsSync(LOADER_CACHE)) this.copy(LOADER_CACHE, LOADER_CACHE);
   }
 
   private copy(source: string, path: string): void {
