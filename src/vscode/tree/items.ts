@@ -10,6 +10,7 @@ import type { Fact } from "../../core/contract/fact";
 import type { Connection, Node, Tone } from "../../core/contract/system";
 import { type Failure, type FailureCode, formatReason, isFailure } from "../../core/failure";
 import { count, duration, text } from "../../core/text";
+import { formatCodeBlock } from "../../core/wording/code-block";
 import type { Sessions } from "../../observer/sessions";
 import { localize, localizeAll } from "../localize";
 import { toThemeColorId } from "../theme-color";
@@ -352,7 +353,8 @@ function factsTooltip(title: string, facts: readonly Fact[], open: number): Mark
 function appendFact(markdown: MarkdownString, { label, value, content, isSelfExplanatory }: Fact): void {
   const line = isSelfExplanatory ? localize(value) : `${localize(label)}: ${localize(value)}`;
   markdown.appendMarkdown(`\n\n${escaped(line)}`);
-  if (content !== undefined) markdown.appendCodeblock(content, /^\s*[{[]/.test(content) ? "json" : "plaintext");
+  if (content !== undefined)
+    markdown.appendMarkdown(formatCodeBlock(content, /^\s*[{[]/.test(content) ? "json" : "plaintext"));
 }
 
 /** `appendText` leaves `<` and `&` as they are, which are HTML here. */
