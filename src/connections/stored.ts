@@ -155,7 +155,7 @@ export const JSON_TYPES_KEY = "jsonCollectionTypes";
 export const CHOSEN_FIELDS_KEY = "chosenFields";
 
 /**
- * The `workspaceState` key of a `StoredEdit[]` with the running edits. Any that are there at startup did not finish.
+ * The `workspaceState` key of a `StoredEdit[]` with the running edits. Any that are there at startup have no known result.
  */
 export const RUNNING_EDITS_KEY = "runningEdits";
 

@@ -322,10 +322,12 @@ describe("edits of Kafka in the workbench", () => {
         await workbench.quickInput.answer("shop");
         await workbench.notification("Waiting for you to stop");
         await workbench.reload();
-        await workbench.notification(`“Skip Next Record” did not finish in shop › kafka/groups/${WAITING_GROUP}.`);
+        await workbench.notification(
+          `The result of “Skip Next Record” in shop › kafka/groups/${WAITING_GROUP} is unknown.`,
+        );
         await workbench.picture("kafka-skip-reloaded");
-        assert.equal((await workbench.notifications()).filter((one) => one.includes("did not finish")).length, 1);
-        await workbench.dismiss("did not finish");
+        assert.equal((await workbench.notifications()).filter((one) => one.includes("The result of")).length, 1);
+        await workbench.dismiss("The result of");
       } finally {
         await consumer.disconnect();
       }

@@ -7,8 +7,9 @@ import { formatPlaces } from "../../core/wording/place-names";
 import { logError, report } from "../notifications";
 
 /**
- * Stores which edits are being applied, so that the next start can name those that did not finish. A reload ends an
+ * Stores which edits are being applied, so that the next start can name those without a result. A reload ends an
  * edit together with its notification, and an extension can neither prevent that nor show anything at that time.
+ * Such an edit may have finished: its last write can be under way, and VS Code saves its state only after a delay.
  */
 export class RunningEdits {
   private readonly edits = new Set<StoredEdit>();
@@ -31,7 +32,7 @@ export class RunningEdits {
     }
   }
 
-  /** Tells the user once about each edit that the previous window did not finish. Call it before any edit begins. */
+  /** Tells the user once about each edit whose result the previous window did not record. Call it before any edit begins. */
   reportUnfinished(show: (address: Address) => Promise<void>): void {
     const unfinished = this.state.get<readonly StoredEdit[]>(RUNNING_EDITS_KEY, []);
     if (unfinished.length) this.store();
@@ -58,8 +59,8 @@ export class RunningEdits {
 const unfinishedFailure = ({ title, place }: StoredEdit): Failure =>
   new Failure({
     code: "unavailable",
-    what: text("“{0}” did not finish in {1}.", title, place),
-    why: text("The window was reloaded or closed, so it is no longer waiting or running."),
-    fix: text("Check what it has done so far, and start it again if needed."),
+    what: text("The result of “{0}” in {1} is unknown.", title, place),
+    why: text("The window was reloaded or closed before that was recorded. It is no longer waiting or running."),
+    fix: text("It may have finished, stopped halfway, or not begun. Check before you start it again."),
     unconfirmed: true,
   });
