@@ -28,6 +28,7 @@ export interface ContainerPort {
 }
 
 export interface ContainerNetwork {
+  readonly id: string;
   readonly name: string;
   readonly address: string;
   readonly prefixLength: number;
@@ -131,7 +132,16 @@ function parseNetwork(name: string, raw: Members): ContainerNetwork[] {
   if (!/^\d{1,3}(\.\d{1,3}){3}$/.test(address)) return [];
   const bits = raw.IPPrefixLen;
   const prefixLength = typeof bits === "number" && Number.isInteger(bits) && bits > 0 && bits < 32 ? bits : 32;
-  return [{ name, address, prefixLength, gateway: asText(raw.Gateway), otherAddress: asText(raw.GlobalIPv6Address) }];
+  return [
+    {
+      id: asText(raw.NetworkID),
+      name,
+      address,
+      prefixLength,
+      gateway: asText(raw.Gateway),
+      otherAddress: asText(raw.GlobalIPv6Address),
+    },
+  ];
 }
 
 export function parseComposeService(labels: Members): ComposeService | undefined {

@@ -1,3 +1,4 @@
+import { stat } from "node:fs/promises";
 import { ClientRequest, type IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
 import { isRecord } from "../../core/collections/is-record";
@@ -41,6 +42,13 @@ export class EngineClient {
     const version = String(response.headers["api-version"]);
     if (!/^\d+\.\d+$/.test(version)) throw engineFailure("protocol", text("It names no version of its API."));
     return new EngineClient(address, `/v${version}`, response.headers["libpod-api-version"] ? "Podman" : "Docker");
+  }
+
+  /** The socket of a rootless Podman, or of one in a virtual machine, belongs to its user. */
+  async isRootPodman(): Promise<boolean> {
+    const { socket } = this.address;
+    if (this.maker !== "Podman" || !socket) return false;
+    return (await stat(socket).catch(() => undefined))?.uid === 0;
   }
 
   async readJson(request: EngineRequest, signal: AbortSignal): Promise<unknown> {

@@ -4,9 +4,11 @@ import { hasCode, isFailure, orNothing } from "../../core/failure";
 import { text } from "../../core/text";
 import { SharedTask } from "../../systems/kit/recent-cache";
 import type { Environment } from "../profile";
+import { hasOwnBridge } from "./bridges";
 import {
   type Container,
   type ContainerDetails,
+  type ContainerNetwork,
   type ContainerStatus,
   parseContainers,
   parseDetails,
@@ -104,6 +106,12 @@ export class ContainerEngine {
     const names = details ? [details.hostname, ...details.aliases].map((name) => name.toLowerCase()) : [];
     this.names.set(container.id, names);
     return names;
+  }
+
+  /** The networks of a container on which its address provably leads to it. */
+  async listBridgedNetworks({ networks }: Container): Promise<readonly ContainerNetwork[]> {
+    const isRootPodman = (await this.client?.isRootPodman()) ?? false;
+    return networks.filter((network) => hasOwnBridge(network, isRootPodman));
   }
 
   /** Runs requests, with a deadline, on the engine that gave the last list. */

@@ -6,9 +6,9 @@ import { isLoopback } from "./fields";
 export const isIpAddress = (host: string): boolean => isIP(host) !== 0;
 
 /** The addresses of this machine's interfaces, each as `10.89.0.1/24`. */
-export function listInterfaces(): readonly (string | null)[] {
+export function listInterfaces(): readonly { readonly name: string; readonly cidr: string | null }[] {
   try {
-    return Object.values(networkInterfaces()).flatMap((addresses = []) => addresses.map(({ cidr }) => cidr));
+    return Object.entries(networkInterfaces()).flatMap(([name, all = []]) => all.map(({ cidr }) => ({ name, cidr })));
   } catch {
     // A sandbox may deny the system call.
     return [];
@@ -30,12 +30,8 @@ export function isInNetwork(ip: string, cidr: string | null): boolean {
  * Whether this machine has an interface on the network of an announced IP address.
  * @param announcer The host of the server that has announced it. The loopback network of another machine is not ours.
  */
-export const isOnOwnNetwork = (ip: string, announcer: string, interfaces = listInterfaces()): boolean =>
-  (!isLoopback(ip) || isLoopback(announcer)) && interfaces.some((cidr) => isInNetwork(ip, cidr));
-
-/**
- * Whether this machine has an interface on exactly this network. One that only overlaps with it, as a VPN or WSL's own
- * network may, leads to other machines.
- */
-export const isAttachedTo = (ip: string, prefixLength: number, interfaces = listInterfaces()): boolean =>
-  interfaces.some((cidr) => cidr?.endsWith(`/${prefixLength}`) && isInNetwork(ip, cidr));
+export const isOnOwnNetwork = (
+  ip: string,
+  announcer: string,
+  interfaces = listInterfaces().map(({ cidr }) => cidr),
+): boolean => (!isLoopback(ip) || isLoopback(announcer)) && interfaces.some((cidr) => isInNetwork(ip, cidr));

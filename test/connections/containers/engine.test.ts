@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { hash } from "node:crypto";
 import { chmodSync } from "node:fs";
 import { inspect } from "node:util";
 import { EngineClient } from "../../../src/connections/containers/engine-client";
@@ -69,7 +70,14 @@ for (const form of ALL_FORMS)
           { port: 16_379, hostPort: undefined, hostAddress: "" },
         ],
         networks: [
-          { name: "shop_default", address: "172.20.0.2", prefixLength: 24, gateway: "172.20.0.1", otherAddress: "" },
+          {
+            id: hash("sha256", "shop_default"),
+            name: "shop_default",
+            address: "172.20.0.2",
+            prefixLength: 24,
+            gateway: "172.20.0.1",
+            otherAddress: "",
+          },
         ],
         compose: {
           project: "shop",

@@ -3,7 +3,6 @@ import { noteActivity } from "../../../core/activity";
 import { throwIfAborted, withDeadline } from "../../../core/deadline";
 import { verbatim } from "../../../core/text";
 import { errorCode } from "../../../systems/kit/network-failure";
-import { isAttachedTo } from "../../../systems/kit/own-networks";
 import { joined, RecentCache } from "../../../systems/kit/recent-cache";
 import { type Container, findSharedAddress, isSameGroup, isUp, listBindings } from "../../containers/container";
 import type { Containers } from "../../containers/containers";
@@ -61,9 +60,8 @@ export class ContainerSockets {
 
   /** Resolves with undefined if this machine cannot reach the container's address. */
   private async openAddress({ container, port }: ContainerTarget, signal: AbortSignal): Promise<Socket | undefined> {
-    const network = container.networks.find(
-      (one) => !this.blockedNetworks.get(one.name) && isAttachedTo(one.address, one.prefixLength),
-    );
+    const bridged = await this.containers.engine.listBridgedNetworks(container);
+    const network = bridged.find(({ name }) => !this.blockedNetworks.get(name));
     if (!network) return undefined;
     const { address: host, name } = network;
     try {

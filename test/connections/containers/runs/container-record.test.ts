@@ -52,7 +52,7 @@ const listed = (address: string, state: Container["state"] = "running"): Contain
   state,
   createdAt: START,
   ports: [],
-  networks: [{ name: "net", address, prefixLength: 24, gateway: "10.0.0.1", otherAddress: "" }],
+  networks: [{ id: "", name: "net", address, prefixLength: 24, gateway: "10.0.0.1", otherAddress: "" }],
 });
 
 describe("the runs of a container", () => {

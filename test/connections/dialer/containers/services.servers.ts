@@ -1,6 +1,7 @@
 // @needs engine @gate
 
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { runClient } from "../../../../dev/containers/clients";
@@ -134,5 +135,26 @@ describe("a connection to a Compose service", () => {
     assert.deepEqual(questions, []);
     const clients = await runClient("redis-cli", ["-h", await shop.findAddress("redis"), "client", "list"]);
     assert.match(clients, /addr=10\.\d+\.\d+\.1:\d+ .*name=cluster-observer/);
+  });
+
+  it("does not dial that address on a bridge that may be another engine's", async () => {
+    const shop = define("shop", "{ image: redis }");
+    await start(shop, "unpublished");
+    const address = await shop.findAddress("redis");
+    const ip = (...words: string[]) => execFileSync("ip", words, { encoding: "utf8" });
+    const [{ dev }] = JSON.parse(ip("-json", "route", "get", address));
+    const rename = (from: string, to: string) => {
+      ip("link", "set", from, "down");
+      ip("link", "set", from, "name", to, "up");
+    };
+    rename(dev, "br-0123456789ab");
+    try {
+      const { readOwner, questions } = await open(shop);
+      await readOwner().catch(() => {});
+      assert.equal(questions.length, 1);
+      assert.doesNotMatch(await shop.exec("redis", "redis-cli", "client", "list"), /addr=10\..*name=cluster-observer/);
+    } finally {
+      rename("br-0123456789ab", dev);
+    }
   });
 });
