@@ -737,8 +737,7 @@ export interface SearchOptions {
    * Whether to search values where reading them leaves a trace, such as a reset idle time in Redis. If it is false,
    * only names are searched, and `why` says so.
    *
-   * The default is true if the connection sets `allowTrace`. Otherwise, the extension API pauses before it reads
-   * values, and `cursor` continues the search. Outside the extension API, the default is then false.
+   * The default is the connection's `allowTrace`.
    */
   readonly allowTrace?: boolean;
   /** True to search each entry of a Redis stream or collection, and each row of a data file, as an item of its own. */

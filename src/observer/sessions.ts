@@ -90,6 +90,10 @@ export class Sessions {
     return this.pool.run(address, signal, async (session, inner) => (await session.isTraceHarmless?.(inner)) ?? false);
   }
 
+  evictsByUse(address: Address, signal: AbortSignal): Promise<boolean> {
+    return this.pool.run(address, signal, async (session, inner) => (await session.evictsByUse?.(inner)) ?? false);
+  }
+
   /** See `SessionPool.allowRetry`. */
   allowRetry(): void {
     this.pool.allowRetry();

@@ -10,5 +10,4 @@ export const createExports = (observer: Observer): ClusterObserverApi =>
   createApi<Uri>(observer, {
     toLink: toUri,
     toParts: (uri) => (isRecord(uri) && typeof uri.path === "string" ? uri : undefined),
-    cursorAllowsTrace: true,
   });

@@ -10,13 +10,9 @@ import { deserialize } from "node:v8";
 import type { Redis } from "ioredis";
 import { REPOSITORY } from "../../dev/servers/folders";
 import type { ApiGroupLag, ApiHit, ApiLock, ApiNode } from "../../src/api";
-import { formatAddress, splitUri } from "../../src/core/address";
-import { createApi } from "../../src/observer/create-api";
-import { createObserver } from "../../src/observer/observer";
 import { openObserver, type StandaloneObserver } from "../../src/standalone";
 import { listGroups, withCount } from "../support/count";
 import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
-import { testHost } from "./test-host";
 
 const PASSWORD = "plain-node-password";
 
@@ -227,24 +223,6 @@ describe("the observer without the editor", () => {
       assert.equal(complete, false);
       assert.match(why, /the length is not read/);
       assert.ok(await isUntouched());
-    });
-
-    it("continues with the cursor in the extension API, unless allowTrace is false", async () => {
-      const observer = createObserver(
-        testHost({ sources: (setting) => (setting === "profiles" ? [{ origin: "user", value: profiles }] : []) }),
-      );
-      const api = createApi(observer, { toLink: formatAddress, toParts: splitUri, cursorAllowsTrace: true });
-      try {
-        const start = async () => (await api.search(DATABASE, { text: "needle" })).cursor ?? assert.fail("no pause");
-        const refused = await api.search(DATABASE, { text: "needle", cursor: await start(), allowTrace: false });
-        assert.deepEqual([refused.hits, refused.complete, refused.cursor], [[], false, undefined]);
-        assert.ok(await isUntouched());
-
-        const continued = await api.search(DATABASE, { text: "needle", cursor: await start() });
-        assert.deepEqual([continued.hits.length, continued.complete], [1, true]);
-      } finally {
-        await observer.dispose();
-      }
     });
   });
 });

@@ -299,6 +299,8 @@ export interface ScanFilter {
    * refused name comes up again in the next round. Without this method, every such name is inspected.
    */
   mayInspect?(name: Uint8Array): boolean;
+  /** Whether the name is reason enough to read its key where that changes what a cache evicts. By default, none is. */
+  suggestsLock?(name: Uint8Array): boolean;
   /**
    * Returns the milliseconds within which a key of this name must expire for `shape` to accept it, or undefined if it
    * need not expire. A source can then rule out most keys by one request.

@@ -69,6 +69,10 @@ export function scanFilter(patterns: readonly string[], seen?: SeenNames): ScanF
       if (by.some(({ id }) => SURE.has(id))) return "lock";
       return "look";
     },
+    suggestsLock(bytes) {
+      const name = binary(bytes);
+      return isPromising(name) || identifyLock(name, seen?.conventions ?? CONVENTIONS).by.length > 0;
+    },
     maxTtl(bytes) {
       const name = binary(bytes);
       return isNamedLikeLock(name) || hasLaravelPrefix(name) || isActiveList(name) ? undefined : MAX_LOCK_TTL_MS;

@@ -31,11 +31,6 @@ export interface FrontEnd<Link> {
   toLink(address: Address): Link;
   /** Splits a link into its parts, or returns undefined if it is not a URI. Callers without types can pass anything. */
   toParts(link: Link): UriParts | undefined;
-  /**
-   * True if a search without `allowTrace` pauses before it leaves a trace, and its cursor counts as permission.
-   * Programs follow every cursor, so only the extension API sets this, because it was released that way.
-   */
-  readonly cursorAllowsTrace?: boolean;
   /** The time after which a search returns a cursor, and a count its groups so far. By default, there is no limit. */
   readonly maxSearchMs?: number;
   /** True if results are written by `exactJson`, so they may contain a `NumberLiteral`. */

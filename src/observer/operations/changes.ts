@@ -17,6 +17,7 @@ import { cacheDecoders } from "../decoding/cached-decoders";
 import type { Observer } from "../observer";
 import { type Call, listenForLimit } from "./call";
 import { apiCoverage } from "./completeness";
+import { decideTrace } from "./decide-trace";
 import { exportAbridged } from "./export-abridged";
 import { exportChange } from "./export-change";
 import { exportSummary, type SummarizedReport, summarizeReport } from "./export-summary";
@@ -64,7 +65,7 @@ export async function mark(
     observer,
     listMarkedPlaces(observer, address),
     {
-      allowTrace: (place) => observer.decideTrace(place, allowTrace),
+      allowTrace: (place) => decideTrace({ observer, frontEnd, signal }, place, allowTrace),
       onLimit: listenForLimit({ frontEnd, render }),
     },
     signal,

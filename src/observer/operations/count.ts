@@ -12,6 +12,7 @@ import type { Query } from "../search/query";
 import { checkRangeOfRecord } from "../search/ranges";
 import { type Call, chooseExport, listenForLimit, listenToRead } from "./call";
 import { apiCoverage, apiOrigin } from "./completeness";
+import { decideTrace } from "./decide-trace";
 import type { CountInput } from "./query-input";
 import { runQuery } from "./run-query";
 
@@ -46,11 +47,12 @@ async function countQuery(
   const places = listPlaces(observer, address);
   const listeners = listenToRead({ frontEnd, render });
   for (const place of places) {
+    const mayTrace = await decideTrace({ observer, frontEnd, signal }, place, allowTrace);
     const counted = await countPlace(
       observer,
       place,
       counter,
-      { query, endsAt, allowTrace: observer.decideTrace(place, allowTrace), ...listeners, screen },
+      { query, endsAt, allowTrace: mayTrace, ...listeners, screen },
       signal,
       mask,
     ).catch((error: unknown): CountedPlace => {

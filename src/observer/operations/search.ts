@@ -28,6 +28,7 @@ import { type PlaceStep, searchPlaces } from "../search/search-places";
 import { findSearchOffer, mayHaveEntries, NO_ENTRIES } from "../search/unused-options";
 import type { Call } from "./call";
 import { addHints, apiCoverage, apiOrigin } from "./completeness";
+import { decideTrace } from "./decide-trace";
 import { exportHit, type HitContent, readHitContent } from "./export-hit";
 import { InvalidOption } from "./input";
 import type { SearchInput } from "./query-input";
@@ -120,12 +121,13 @@ async function searchItems<Link>(call: Call<Link>, query: Query, input: SearchIn
   const steps = places.map((place): PlaceStep => {
     const masked = mask && new MaskedSearch((at) => maskAt(observer, mask, at), place, conditions);
     let filter: SearchFilter | undefined;
-    const allowTrace = observer.decideTrace(place, traceOption) || (frontEnd.cursorAllowsTrace ? traceOption : false);
+    let allowTrace: boolean | undefined;
     return async (left, after, maxValueBytes) => {
       const room = printer
         ? { limit: MAX_PRINTED_LINES }
         : { limit: left, maxBytes: values ? maxValueBytes : undefined };
       filter ??= (await masked?.wrap(request.filter)) ?? request.filter;
+      allowTrace ??= await decideTrace(call, place, traceOption);
       const stepRequest = { ...request, ...room, filter, allowTrace, printer, cursor: after };
       const step = await observer.searchStep(place, stepRequest, signal);
       frontEnd.onProgress?.(render(step.progress));

@@ -75,6 +75,7 @@ export async function openSession(connection: Connection, context: SessionContex
   const session = {
     decoder,
     changes,
+    evictsByUse: async () => !items.keepsOrder,
     edits: memcachedEdits(connection.profile.access, editContext, () => keyspaces.forget(), decoder),
     health: new MemcachedHealth(client, top, context),
     overview: memcachedOverview(client),

@@ -5,6 +5,7 @@ import { buildPage } from "../kit/paging";
 import { describeIdleReset } from "../kit/search/trace";
 import { RedisChanges } from "./changes/source";
 import { withChannels } from "./channels/session";
+import { evictsByUse } from "./client/eviction-policy";
 import { tryCommands } from "./client/rights";
 import { listTestedNodes } from "./client/tested-nodes";
 import { RedisConsole } from "./console/source";
@@ -55,7 +56,7 @@ export async function openSession(connection: Connection, context: SessionContex
     reads instanceof ReplicaReads ? undefined : locks.beforeOpening(opened, address, signal);
   const documents = new KeyDocuments(opened, reads, access, decoder);
   const commands = new RedisConsole(tree, locks, decoder);
-  const isTraceHarmless = async (signal: AbortSignal) => opened.noTouch || opened.eviction.check(signal);
+  const isTraceHarmless = async (signal: AbortSignal) => !(await evictsByUse(opened, signal));
 
   const session = {
     decoder,
@@ -68,6 +69,7 @@ export async function openSession(connection: Connection, context: SessionContex
     // A search of replicas must not wait for their primaries, which may be down.
     isTraceHarmless: async (signal) =>
       reads instanceof ReplicaReads ? opened.eviction.ignoresUses : isTraceHarmless(signal),
+    evictsByUse: (signal) => evictsByUse(opened, signal),
     // The versions of a profile's lock masters are not known before they are read.
     describeMonitorTrace: async (feature, signal) =>
       (feature === "lag" || locks.masters.every(({ isOwn }) => isOwn)) && (await isTraceHarmless(signal))

@@ -5,7 +5,8 @@ export const allowTraceTo = (purpose: Text): Text =>
   advise(text("Set “allowTrace” to {0}. {1}", purpose, FOR_GOOD), {
     outside: "Use --allow-trace to {0}. {1}",
     connectionString: "Use --allow-trace to {0}.",
-    agent: "Set “allowTrace” to {0}. {1}",
+    agent:
+      "Set “allowTrace” to {0}. If the server evicts keys by their use, only the user can allow that, with the connection's field “allowTrace”.",
   });
 
 const FOR_GOOD = text("To allow it for good, set the connection's field “{0}” to true.", "allowTrace");

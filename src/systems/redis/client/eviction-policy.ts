@@ -1,4 +1,5 @@
 import { isFailure, isUnanswered, orFailure } from "../../../core/failure";
+import { advise, text } from "../../../core/text";
 import { isRouteFailure } from "../../kit/announced-nodes";
 import type { Deployment, ServerNode } from "./deployment";
 import { infoIn } from "./replies";
@@ -9,8 +10,23 @@ const WITHOUT_USES = new Set(["noeviction", "allkeys-random", "volatile-random",
 const MAX_AGE_MS = 10_000;
 
 /** False if INFO does not tell. */
-const ignoresUses = (memory: ReadonlyMap<string, string>): boolean =>
+export const ignoresUses = (memory: ReadonlyMap<string, string>): boolean =>
   memory.get("maxmemory") === "0" || WITHOUT_USES.has(memory.get("maxmemory_policy") ?? "");
+
+/** Whether reading a key may change what the server evicts. That is assumed if the server does not tell. */
+export const evictsByUse = async (
+  { noTouch, eviction }: { readonly noTouch: boolean; readonly eviction: EvictionPolicy },
+  signal: AbortSignal,
+): Promise<boolean> => !noTouch && !(await eviction.check(signal));
+
+/** Why keys of other names are not searched for locks or queues. */
+export const SPARED_KEYS = advise(
+  text(
+    "Reading them may change what this server evicts. To allow that, set the connection's field “{0}” to true.",
+    "allowTrace",
+  ),
+  { connectionString: "Reading them may change what this server evicts. To allow that, use a profile with “{0}”." },
+);
 
 /** Knows whether the use of a key can change what the primaries evict. */
 export class EvictionPolicy {

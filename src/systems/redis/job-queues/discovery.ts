@@ -44,10 +44,13 @@ export class QueueDiscovery {
     private readonly opened: Opened,
     private readonly databases: JobDatabases,
     pages: SharedPages,
+    sparesKeys: (signal: AbortSignal) => Promise<boolean>,
   ) {
     const stamp = new KeyspaceStamp(opened);
     this.unnamed = JOB_LIBRARIES.flatMap(({ name, unnamed }) =>
-      unnamed ? new UnnamedQueues(opened, { name, ...unnamed }, (...request) => this.examine(...request)) : [],
+      unnamed
+        ? new UnnamedQueues(opened, { name, ...unnamed }, (...request) => this.examine(...request), sparesKeys)
+        : [],
     );
     this.rounds = new ScanRounds(opened, {
       isDue: (signal) => stamp.isOutdated(signal),

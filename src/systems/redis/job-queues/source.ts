@@ -30,6 +30,7 @@ import type { KeyedJob } from "../../../core/frameworks/job-queues/queue-reader"
 import { count, type Text, text } from "../../../core/text";
 import { UNDECODED } from "../../kit/decoded-value";
 import type { Opened } from "../client/connect";
+import { evictsByUse } from "../client/eviction-policy";
 import { isLost } from "../client/refusals";
 import type { ScanGaps } from "../keys/scan-rounds";
 import type { SharedPages } from "../keys/shared-pages";
@@ -60,7 +61,8 @@ export class RedisJobQueues implements JobQueueSource {
     decoder: ValueDecoder = UNDECODED,
   ) {
     this.databases = new JobDatabases(opened, decoder);
-    this.discovery = new QueueDiscovery(opened, this.databases, pages);
+    const sparesKeys = async (signal: AbortSignal) => !context.allowsTrace?.() && evictsByUse(opened, signal);
+    this.discovery = new QueueDiscovery(opened, this.databases, pages, sparesKeys);
   }
 
   async sample({ queues }: JobQueueRequest, signal: AbortSignal): Promise<JobQueuesSample> {

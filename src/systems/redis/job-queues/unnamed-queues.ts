@@ -2,14 +2,20 @@ import { chunks } from "../../../core/collections/chunks";
 import type { JobQueue, JobQueueSample } from "../../../core/contract/job-queues";
 import type { NamedKey } from "../../../core/frameworks/job-queues/library";
 import { getWaitingKey } from "../../../core/frameworks/job-queues/queue-ids";
-import type { Text } from "../../../core/text";
+import { joinSentences, type Text, text } from "../../../core/text";
 import type { ByteList } from "../../kit/names/byte-list";
 import type { Opened } from "../client/connect";
+import { SPARED_KEYS } from "../client/eviction-policy";
 import { sendScan } from "../keys/key-walk";
 import { RESCAN_BY_TYPE_MS, type ScanGaps, ScanRounds } from "../keys/scan-rounds";
 
 /** Keys of any name that one round reads, and that are examined together. */
 const [MAX_CANDIDATES, MAX_BATCH_CANDIDATES] = [1_000, 200];
+
+/** The names that are still read where that changes what the server evicts. */
+const LIKELY_QUEUE = /queue|job|task|work/i;
+
+const UNNAMED_SPARED = text("Some jobs are in no known queue, and keys whose names suggest no queue were not read.");
 
 type Examine = (db: number, keys: readonly NamedKey[], gaps: ScanGaps, signal: AbortSignal) => Promise<unknown>;
 
@@ -28,6 +34,8 @@ export class UnnamedQueues {
   private counted: ReadonlyMap<number, JobKeys> = new Map();
   private wanted: ReadonlyMap<number, JobKeys> = new Map();
   private candidates = 0;
+  /** Whether keys were left out for the present surplus, so that the server evicts as before. */
+  private hasSpared = false;
   /** The number of known queues, and those of the jobs that they do not hold. */
   private surplus = "";
   /** The surplus that the last complete round was for. Jobs without any queue would cause a round at each refresh. */
@@ -38,6 +46,7 @@ export class UnnamedQueues {
     opened: Opened,
     private readonly library: { readonly name: string; readonly jobPrefix: string; readonly type: string },
     private readonly examine: Examine,
+    sparesKeys: (signal: AbortSignal) => Promise<boolean>,
   ) {
     this.rounds = new ScanRounds(opened, {
       isFiltered: true,
@@ -46,10 +55,10 @@ export class UnnamedQueues {
           ? sendScan(part, [...command, "TYPE", library.type], signal)
           : { cursor: "0", items: [] },
       take: async (db, keys, gaps, signal) => {
-        const names = keys
-          .toArray()
-          .slice(0, MAX_CANDIDATES - this.candidates)
-          .map(String);
+        const all = keys.toArray().map(String);
+        const allowed = all.length && (await sparesKeys(signal)) ? all.filter((name) => LIKELY_QUEUE.test(name)) : all;
+        this.hasSpared ||= allowed.length < all.length;
+        const names = allowed.slice(0, MAX_CANDIDATES - this.candidates);
         await this.confirm(db, this.wanted.get(db), names, gaps, signal);
         this.candidates += names.length;
       },
@@ -88,7 +97,7 @@ export class UnnamedQueues {
 
   endCount(): void {
     [this.counted, this.counting] = [this.counting, new Map()];
-    if (!this.counted.size) this.searched = undefined;
+    if (!this.counted.size) [this.searched, this.hasSpared] = [undefined, false];
   }
 
   /** Continues its scan if jobs are unaccounted for, and returns what that has not covered. */
@@ -106,9 +115,11 @@ export class UnnamedQueues {
       if (this.searched?.surplus !== this.surplus || this.searched.until <= performance.now())
         this.searched = undefined;
       this.wanted = new Map(this.searched ? [] : wanted);
+      this.hasSpared &&= wanted.length > 0;
     }
     this.counted = new Map();
-    return this.wanted.size ? this.rounds.step(signal) : [];
+    const gaps = this.wanted.size ? await this.rounds.step(signal) : [];
+    return this.hasSpared ? [...gaps, joinSentences(UNNAMED_SPARED, SPARED_KEYS)] : gaps;
   }
 
   private selectOwn<T extends JobQueue>(queues: readonly T[], db: number): readonly T[] {

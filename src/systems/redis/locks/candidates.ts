@@ -6,6 +6,7 @@ import { type Failure, isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { aboutKey, type Command, fullName } from "../allowed";
 import type { ServerNode } from "../client/deployment";
+import { SPARED_KEYS } from "../client/eviction-policy";
 import { isKeyDenied, isRefusal, type Permissions, refusalText } from "../client/refusals";
 import { numberIn, type Reply, redirection, textIn } from "../client/replies";
 import { ENTRY_TYPES } from "./entry-questions";
@@ -31,6 +32,8 @@ export interface Scanned {
   readonly idleTimes: IdleTimes;
   /** true if reading a length does not count as an access */
   readonly noTouch: boolean;
+  /** true if only keys whose names suggest a lock may be read, because that changes what the server evicts */
+  readonly sparesKeys: boolean;
   readonly denied: ScanRefusals;
 }
 
@@ -39,6 +42,8 @@ export interface ScanRefusals {
   readonly commands: Permissions;
   /** true once a key was outside the user's ACL patterns */
   keys: boolean;
+  /** true once a key that could be a lock was not read because of `sparesKeys` */
+  hasSpared: boolean;
   /** the other databases that the user may not select */
   readonly databases: Map<number, Failure>;
 }
@@ -129,7 +134,7 @@ async function readTypes(server: Scanned, all: readonly Candidate[], signal: Abo
 }
 
 async function readLengths(server: Scanned, typed: readonly Candidate[], filter: ScanFilter, signal: AbortSignal) {
-  const needed = typed.filter((candidate) => !filter.maxLength || filter.maxLength(candidate) !== undefined);
+  let needed = typed.filter((candidate) => !filter.maxLength || filter.maxLength(candidate) !== undefined);
   if (filter.maxLength && !server.noTouch) {
     // MEMORY USAGE rules out long strings, such as cached pages, without touching them.
     const strings = needed.filter(({ type }) => type === "string");
@@ -137,6 +142,14 @@ async function readLengths(server: Scanned, typed: readonly Candidate[], filter:
       const max = filter.maxLength(candidate) ?? 0;
       if (numberIn(memory ?? "0") > maxMemory(candidate.name, max)) candidate.length = max + 1;
     }
+  }
+  if (server.sparesKeys) {
+    for (const candidate of needed)
+      if (candidate.length === undefined && !filter.suggestsLock?.(candidate.name)) {
+        candidate.type = "other";
+        server.denied.hasSpared = true;
+      }
+    needed = needed.filter(({ type }) => type !== "other");
   }
   if (!server.noTouch) {
     const touched = needed.filter(({ type, length }) => length === undefined && type in LENGTH_COMMANDS);
@@ -182,12 +195,13 @@ async function askEach(
 }
 
 /** The locks that a scan of this server cannot find. */
-export function deniedAt({ node, denied }: Scanned): readonly Missing[] {
+export function deniedAt({ node, denied, sparesKeys }: Scanned): readonly Missing[] {
   const what = text("Locks on {0} whose names do not suggest a lock", node.hostPort);
   const missing = ["TYPE", "PTTL", ...Object.values(LENGTH_COMMANDS)].flatMap((command): Missing[] => {
     const refusal = denied.commands.refusal(command);
     return refusal ? [{ what, why: refusalText(command, refusal) }] : [];
   });
+  if (sparesKeys && denied.hasSpared) missing.push({ what, why: SPARED_KEYS });
   if (denied.keys)
     missing.push({
       what: text("Locks on {0} outside your user's key patterns", node.hostPort),

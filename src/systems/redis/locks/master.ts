@@ -7,6 +7,7 @@ import { SharedTask } from "../../kit/recent-cache";
 import { countClients } from "../client/client-list";
 import type { Opened } from "../client/connect";
 import type { ServerNode } from "../client/deployment";
+import { evictsByUse } from "../client/eviction-policy";
 import { type Role, readRole } from "../client/identity";
 import { Permissions } from "../client/refusals";
 import { type DatabaseFacts, parseKeyspace } from "../keys/databases";
@@ -76,10 +77,14 @@ export class LockMaster {
    * `Failure`.
    * @param homes the own databases of all masters, which are never scanned as another database
    */
-  databases(homes: ReadonlySet<number>, signal: AbortSignal): Promise<readonly Scanned[]> {
+  databases(homes: ReadonlySet<number>, allowsTrace: boolean, signal: AbortSignal): Promise<readonly Scanned[]> {
     return this.use(signal, async (open) => {
       const nodes = await open.opened.deployment.nodes(signal);
-      return (await Promise.all(nodes.map((node) => this.databasesOn(open, node, homes, signal)))).flat();
+      const [isEvicting, ...databases] = await Promise.all([
+        !allowsTrace && evictsByUse(open.opened, signal),
+        ...nodes.map((node) => this.databasesOn(open, node, homes, signal)),
+      ]);
+      return databases.flat().map((database) => ({ ...database, sparesKeys: isEvicting }));
     });
   }
 
@@ -88,11 +93,12 @@ export class LockMaster {
     node: ServerNode,
     homes: ReadonlySet<number>,
     signal: AbortSignal,
-  ): Promise<readonly Scanned[]> {
+  ): Promise<readonly Omit<Scanned, "sparesKeys">[]> {
     const { home, noTouch } = open.opened;
     const denied = getOrCreate(open.denied, node.hostPort, () => ({
       commands: new Permissions(),
       keys: false,
+      hasSpared: false,
       databases: new Map(),
     }));
     const sizes = await readKeyspace(open.opened, node, denied.commands, signal);

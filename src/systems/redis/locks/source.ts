@@ -96,8 +96,9 @@ export class RedisLocks implements LockSource {
   }
 
   async discover(request: DiscoverRequest, signal: AbortSignal): Promise<Discovery> {
+    const allowsTrace = this.context.allowsTrace?.() ?? false;
     const told = await Promise.all(
-      this.lockMasters.map((master) => master.databases(this.homes, signal).catch(orFailure(signal))),
+      this.lockMasters.map((master) => master.databases(this.homes, allowsTrace, signal).catch(orFailure(signal))),
     );
     const failures = told.filter(isFailure);
     const [first] = failures;
