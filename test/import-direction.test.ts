@@ -132,7 +132,7 @@ const ORDERS: Record<string, FolderOrder> = {
   },
   "observer/edits": { levels: [["plan-edit.ts"], ["console", "transfer"], ["checkpoints"], ["undo"]] },
   "systems/redis": {
-    levels: [["commands"], ["allowed.ts", "client", "permits", "replicas"], ["keys"], ["values"]],
+    levels: [["commands"], ["allowed.ts", "client", "permits", "replicas"], ["keys"], ["values"], ["transactions"]],
     buildsOn: {
       reports: ["channels"],
       tree: ["channels"],

@@ -56,6 +56,26 @@ describe("export and import on the command line", () => {
     rmSync(folder, { recursive: true });
   });
 
+  it("evicts no other key without --allow-evictions", async () => {
+    for (let key = 0; key < 1_000; key++) await redis.set(`old:${key}`, "v".repeat(1_000));
+    const used = Number(/used_memory:(\d+)/.exec(await redis.info("memory"))?.[1]);
+    await redis.config("SET", "maxmemory-policy", "allkeys-lru", "maxmemory", used + 482_000);
+    try {
+      const toLine = (_: unknown, key: number) =>
+        JSON.stringify({ key: `new:${key}`, type: "string", value: "v".repeat(1_000) });
+      const content = Array.from({ length: 1_100 }, toLine).join("\n");
+      const refused = await importFile(DEV, content, "--yes");
+      assert.notEqual(refused.code, 0);
+      assert.match(refused.stderr, /other data would be lost.*--allow-evictions/s);
+      assert.doesNotMatch(refused.stderr, /Nothing is deleted/);
+      assert.deepEqual([await redis.dbsize(), (await redis.keys("old:*")).length], [1_000, 1_000]);
+      const accepted = await importFile(DEV, content, "--yes", "--allow-evictions");
+      assert.match(accepted.stderr, /The server evicted at least/);
+    } finally {
+      await redis.config("SET", "maxmemory", "0");
+    }
+  });
+
   it("writes only with --yes, and replaces only with --replace", async () => {
     await redis.set("cart:2", "mine");
     const planned = await importFile(DEV, carts, "--replace");

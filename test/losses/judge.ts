@@ -140,6 +140,8 @@ export function judgeRestore(
     isLeftOut(name) ||
     isUnreadable(name) ||
     isNamed(plan.kept, name) ||
+    // The second client writes to its own members of these, so a restore must leave them.
+    (name.startsWith(LIVE) && report.left.some((line) => line.includes("left alone, since another client"))) ||
     // A renamed file is kept. If that happened after the plan, only the report can say so.
     (step.writesLate && name.endsWith(RENAMED) && !isSuccess(report)) ||
     (target.isPartial && !target.owed.has(name)) ||

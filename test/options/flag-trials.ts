@@ -66,6 +66,7 @@ const FLAG_TRIALS: FlagTrials = {
   ],
   "export.allowTrace": { provedIn: "test/cli/transfer.servers.ts" },
 
+  "import.allowEvictions": { provedIn: "test/cli/transfer.servers.ts" },
   "import.yes": { provedIn: "test/cli/transfer.servers.ts" },
   "import.replace": [{ flags: ["--replace"], isMet: (_, path) => path === "redis/1" }],
   "import.newTimestamps": [{ flags: ["--new-timestamps"] }],

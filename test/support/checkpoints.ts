@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Address } from "../../src/core/address";
+import type { SideLossKind } from "../../src/core/contract/side-loss";
 import { inEnglish } from "../../src/core/text";
 import { applyRestore, type RestoreOutcome } from "../../src/observer/edits/checkpoints/apply-restore";
 import type { Checkpoint } from "../../src/observer/edits/checkpoints/checkpoint";
@@ -47,8 +48,8 @@ export class Checkpoints {
     return planRestore(this.call, checkpoint, options);
   }
 
-  apply(planned: PlannedRestore): Promise<RestoreOutcome> {
-    return applyRestore(this.call, planned);
+  apply(planned: PlannedRestore, accepted?: readonly SideLossKind[]): Promise<RestoreOutcome> {
+    return applyRestore(this.call, planned, accepted);
   }
 
   async restore(checkpoint: Checkpoint, options?: RestoreOptions): Promise<RestoreOutcome> {

@@ -104,6 +104,8 @@ export interface DifferingItem {
   readonly name: string;
   /** More about the difference, such as the old and the new offset. Never a stored value. */
   readonly detail?: Text;
+  /** A digest of what the restore destroys, which tells whether a later comparison has found the same. */
+  readonly version?: string | number;
 }
 
 /** The items of one kind in one group that get the same action. */

@@ -14,8 +14,8 @@ interface SideLossChoice {
 const CHOICES: Readonly<Record<SideLossKind, SideLossChoice>> = {
   evictions: {
     label: (button) => text("{0} and Evict Other Keys", button),
-    fix: advise(text("Free some memory, raise maxmemory, or choose to evict other keys."), {
-      outside: "Free some memory, raise maxmemory, or add --allow-evictions.",
+    fix: advise(text("Free some memory, raise the server's limit, or choose to evict other keys."), {
+      outside: "Free some memory, raise the server's limit, or add --allow-evictions.",
     }),
   },
   expiry: {

@@ -155,6 +155,8 @@ export interface EditUse {
   readonly step: "plan" | "apply";
   /** true for an edit that changes nothing on the server, such as a download */
   readonly reads: boolean;
+  /** See `EditPlan.apply`. */
+  readonly accepted?: readonly SideLossKind[];
 }
 
 /** Where a plan may be applied. */
@@ -186,7 +188,7 @@ export function editSource<Context>(options: EditSourceOptions<Context>): EditSo
     return async (progress, signal, copy, accepted) => {
       if (begun) throw new Failure({ code: "invalid", what: text("This has already been done.") });
       begun = true;
-      const applied = await withContext({ step: "apply", reads }, signal, async (context) => {
+      const applied = await withContext({ step: "apply", reads, accepted }, signal, async (context) => {
         target.connect?.(context);
         // The connection that writes may be a new one, which a tunnel may have led elsewhere.
         return (await target.identify?.(context)) === server ? run(context, progress, copy, accepted) : undefined;

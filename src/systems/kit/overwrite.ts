@@ -1,5 +1,5 @@
 import type { Loss } from "../../core/contract/edit";
-import { knownLoss, NO_LOSS, oldValueLoss, unknownLoss } from "../../core/edits/edit-plan";
+import { knownLoss, NO_LOSS, oldValueLoss } from "../../core/edits/edit-plan";
 import { size, type Text, text } from "../../core/text";
 
 /** The size of a smaller value says nothing about what is lost. From this size on, the edit of a cell always asks. */
@@ -23,18 +23,3 @@ export function lineBreakChange(before: Uint8Array, after: Uint8Array): readonly
   if (had === has) return [];
   return [has ? text("A trailing line break is added.") : text("The trailing line break is removed.")];
 }
-
-/** Adds possible eviction to a loss: a full cache makes room for a write by deleting other keys. */
-export function withEviction(loss: Loss, mayEvict: boolean): Loss {
-  if (!mayEvict) return loss;
-  const eviction = text("The server is near its memory limit and may evict other keys to make room.");
-  if (loss.kind === "known") return knownLoss(...loss.what, eviction);
-  if (loss.kind === "unknown") return unknownLoss(text("{0} {1}", loss.what, eviction), loss.why);
-  return unknownLoss(eviction, text("The server chooses which keys to evict."));
-}
-
-/**
- * Whether memory use is above 90% of the limit. The margin is needed because other clients write between the plan and
- * the edit.
- */
-export const isNearLimit = (bytes: number, limit: number): boolean => limit > 0 && bytes > 0.9 * limit;

@@ -38,13 +38,14 @@ const OLD_LOOKS = { gets: new RegExp(`^gets ${KEY}$`) };
 const LOGIN = { set: /^set login 0 0 \d{1,4}$/ };
 
 /**
- * The requests of edits. A key is created only if it does not exist, and replaced only if it is unchanged since it was
- * read.
+ * The requests of edits. A key is created only if it does not exist, and replaced or deleted only if it is
+ * unchanged since it was read.
  */
 const CHANGES = {
   add: new RegExp(`^add ${KEY} \\d{1,10} \\d{1,10} \\d{1,10}$`),
   cas: new RegExp(`^cas ${KEY} \\d{1,10} \\d{1,10} \\d{1,10} [1-9]\\d{0,19}$`),
   delete: new RegExp(`^delete ${KEY}$`),
+  md: new RegExp(`^md ${KEY} C[1-9]\\d{0,19}$`),
   touch: new RegExp(`^touch ${KEY} \\d{1,10}$`),
 };
 
@@ -74,7 +75,7 @@ const allowOnly =
 /** The length of the value that a request announces. */
 function lengthIn(line: string): number | undefined {
   const [name, , , , length] = line.split(" ");
-  return name === "delete" || name === "touch" ? undefined : Number(length);
+  return name === "add" || name === "cas" || name === "set" ? Number(length) : undefined;
 }
 
 export const allowLooking = allowOnly({ ...LOOKS, ...OLD_LOOKS });

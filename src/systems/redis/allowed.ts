@@ -50,7 +50,7 @@ const LOOKS = {
   arrays: ["ARINFO", "ARSCAN"],
   timeSeries: ["TS.INFO", "TS.REVRANGE"],
   probabilistic: ["BF.INFO", "CF.INFO", "CMS.INFO", "TDIGEST.INFO", "TOPK.INFO", "TOPK.LIST"],
-  others: ["JSON.GET", "XLEN", "XRANGE", "XREVRANGE"],
+  others: ["JSON.GET", "JSON.OBJKEYS", "JSON.TYPE", "XLEN", "XRANGE", "XREVRANGE"],
 };
 export const ALLOWED: ReadonlySet<string> = new Set(Object.values(LOOKS).flat().sort());
 

@@ -135,7 +135,7 @@ class EditTrial {
     const { editable, folder } = this;
     const { system, connection } = editable.world;
     const own = new Random(random.seed());
-    const isChecked = editable.hasTransactions && (request.kind === "undo" || !chosen.isUnchecked);
+    const isChecked = editable.hasTransactions;
     this.lines.push(title);
     const made = await attempt(
       editable,

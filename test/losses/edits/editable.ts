@@ -18,8 +18,6 @@ export interface ChosenEdit {
   readonly unit: "items" | "parts" | "pair" | "move";
   /** The names of the parts that it may change, or the elements of a list. Absent: all. */
   readonly parts?: readonly string[];
-  /** True: it does not compare when it writes, so the second client writes only before the confirmation. */
-  readonly isUnchecked?: boolean;
   /** Runs before the edit, and returns what waits until its effect is over. */
   prepare?(): Promise<() => Promise<void>>;
 }

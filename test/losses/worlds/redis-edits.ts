@@ -297,6 +297,6 @@ function setTtl(random: Random, present: State): ChosenEdit | undefined {
   const ttl = random.chance(0.3) ? "none" : `${chooseDays(random)}d`;
   const keys = listKeys(present).filter((name) => ttl !== "none" || getItem(present, name).expiry !== "null");
   const names = random.sample(keys, 1 + random.below(5));
-  const edit = { ...editKeys("setTtl", names, { ttl }), isUnchecked: true };
+  const edit = editKeys("setTtl", names, { ttl });
   return names.length ? { ...edit, title: `${edit.title} to ${ttl}`, unit: "parts", parts: ["expiry"] } : undefined;
 }

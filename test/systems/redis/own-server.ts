@@ -42,6 +42,7 @@ export function writer(server: RedisServer, db = 0): Redis {
     db,
     retryStrategy: () => null,
     disableClientInfo: true,
+    maintNotifications: "disabled",
   });
   client.on("error", () => {});
   return client;

@@ -8,7 +8,7 @@ import type { EditOutcome, RestorePlan } from "../../../core/contract/edit";
 import type { RestoreWarning } from "../../../core/contract/restore";
 import type { SideLossKind } from "../../../core/contract/side-loss";
 import { describeRemaining, formatAmount } from "../../../core/edits/difference-words";
-import { joinOutcomes, NO_OUTCOME } from "../../../core/edits/edit-plan";
+import { formatFirstNames, joinOutcomes, NO_OUTCOME } from "../../../core/edits/edit-plan";
 import type { Difference, Differences } from "../../../core/edits/restore-groups";
 import { requireAccepted } from "../../../core/edits/side-losses";
 import { asFailure, Failure, formatReason } from "../../../core/failure";
@@ -17,7 +17,7 @@ import { formatPlaces } from "../../../core/wording/place-names";
 import { type Checkpoint, type CheckpointPart, refuseProduction } from "./checkpoint";
 import { getPartFile } from "./checkpoint-store";
 import { type ComparedPart, type CompareOptions, comparePart, exportCurrent, planPart } from "./compare-part";
-import { assertWritable, listDifferences, type PlannedRestore } from "./plan-restore";
+import { assertWritable, listDifferences, listSideLosses, type PlannedRestore } from "./plan-restore";
 import type { CheckpointCall } from "./save-checkpoint";
 
 export interface RestoreOutcome extends EditOutcome {
@@ -53,6 +53,7 @@ export async function applyRestore(
   const { observer, store } = call;
   const { checkpoint, skipsNewRecords } = planned;
   assertWritable(observer, checkpoint);
+  requireAccepted(listSideLosses(planned), accepted);
   const restoredAt = Date.now();
   const earlier = await store.findFirstAttempt(checkpoint);
   await store.saveChoices(
@@ -160,6 +161,7 @@ async function writeAll(
   const outcomes: EditOutcome[] = [];
   const total = steps.length;
   let late = 0;
+  const lateNames: string[] = [];
   for (const [index, { confirmed, plan }] of steps.splice(0).entries()) {
     if (plan.differences.count(...CHANGES, "expire") === 0) continue;
     const { places } = confirmed.part;
@@ -168,7 +170,9 @@ async function writeAll(
     try {
       refuseProduction(observer, places);
       outcomes.push(signal.aborted ? { ...NO_OUTCOME, left } : await plan.apply(report, signal, undefined, accepted));
-      late += Math.max(0, plan.differences.count(...CHANGES) - confirmed.differences.count(...CHANGES));
+      const names = listUnconfirmed(plan.differences, confirmed.differences);
+      lateNames.push(...names);
+      late += Math.max(names.length, plan.differences.count(...CHANGES) - confirmed.differences.count(...CHANGES));
     } catch (error) {
       outcomes.push({ ...NO_OUTCOME, failed: [asFailure(error)], left });
     }
@@ -177,10 +181,25 @@ async function writeAll(
   if (late === 0 || outcome.changed.length === 0) return outcome;
   const note = plural(
     late,
-    "1 more item differed than the plan had shown. The undo copy has it.",
-    "{0} more items differed than the plan had shown. The undo copy has them.",
+    "1 item was written after the plan, and was reverted too. The undo copy has it.",
+    "{0} items were written after the plan, and were reverted too. The undo copy has them.",
   );
-  return { ...outcome, warnings: [...(outcome.warnings ?? []), note] };
+  const named = lateNames.length ? [text("Changed since the plan: {0}.", formatFirstNames(lateNames))] : [];
+  return { ...outcome, warnings: [...(outcome.warnings ?? []), note, ...named] };
+}
+
+/** The names of the items that the confirmed plan did not have, or had with other content. A plan names only its first items. */
+function listUnconfirmed({ all }: Differences, confirmed: Differences): readonly string[] {
+  return all.flatMap(({ group, action, noun, items }) => {
+    if (group.isLeftOut || !CHANGES.some((change) => change === action)) return [];
+    const before = confirmed.all.find((one) => one.group === group && one.action === action && one.noun === noun);
+    const known = new Map(before?.items.map((item) => [item.name, item]));
+    const hasAll = known.size === (before?.count ?? 0);
+    return items.flatMap(({ name, version }) => {
+      const old = known.get(name);
+      return (old ? old.version !== version : hasAll) ? [name] : [];
+    });
+  });
 }
 
 /** The actions that change more than a time to live. */

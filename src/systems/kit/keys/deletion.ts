@@ -1,14 +1,13 @@
 import type { Address } from "../../../core/address";
 import { utf8 } from "../../../core/bytes";
 import { chunks } from "../../../core/collections/chunks";
-import type { EditStep, Loss } from "../../../core/contract/edit";
-import type { UndoCopy, UndoNeed } from "../../../core/contract/undo";
+import type { EditOutcome, EditPlan, EditStep, Loss } from "../../../core/contract/edit";
 import { knownLoss, obviousLoss } from "../../../core/edits/edit-plan";
 import { Failure, isFailure, isOutcomeUnknown } from "../../../core/failure";
 import { escapeGlob } from "../../../core/names/covering-glob";
 import { count, plural, size, type Text, text, verbatim } from "../../../core/text";
 import { quantity } from "../../../core/wording/quantity";
-import { type DraftOutcome, type EditDraft, type EditKind, endsAll, Meter, required, Tally, unsure } from "../edits";
+import { type EditKind, endsAll, Meter, required, Tally, unsure } from "../edits";
 import { compareBytes } from "../names/arena";
 import {
   changedByMany,
@@ -16,6 +15,7 @@ import {
   gone,
   type KeyAt,
   type KeyEditContext,
+  type KeysDraft,
   selectedKeys,
   shownKey,
   wholeKey,
@@ -29,37 +29,20 @@ export interface KeyRemoval<Context extends KeyEditContext, Key extends EditedKe
   readonly keyAt: KeyAt<Key>;
   /** What each key holds now: "hash, 12 fields". Undefined for a key that does not exist. */
   contents(context: Context, keys: readonly Key[]): Promise<readonly (Text | undefined)[]>;
-  /** Deletes a batch of keys of one database. Returns for each key whether it existed, or why it was not deleted. */
-  remove(context: Context, keys: readonly Key[]): Promise<readonly (boolean | Failure)[]>;
   /** Where keys are, if the server has several key spaces: "db3" */
   namePlace?(keys: readonly Key[]): string;
-  /** Present if a deletion can be undone. */
-  readonly undo?: {
-    measure(context: Context, keys: readonly Key[]): Promise<UndoNeed>;
-    /** Saves the keys, and deletes those that are still as saved. */
-    remove(
-      context: Context,
-      keys: readonly Key[],
-      progress: (step: EditStep) => void,
-      copy: UndoCopy,
-    ): Promise<DraftOutcome<Context>>;
-  };
+  /** The parts of the plan that depend on the system. Its `run` must leave a key alone that has changed. */
+  draft(context: Context, keys: readonly Key[]): Promise<KeysDraft<Context>>;
 }
 
-/** The parts of a plan that depend on whether the system has an undo. */
 async function draftRemoval<Context extends KeyEditContext, Key extends EditedKey>(
   removal: KeyRemoval<Context, Key>,
   context: Context,
   keys: readonly Key[],
   warnings: readonly Text[] = [],
-): Promise<Pick<EditDraft<Context>, "undo" | "warnings" | "run">> {
-  const { undo } = removal;
-  return {
-    undo: await undo?.measure(context, keys),
-    warnings: undo ? warnings : [...warnings, text("This cannot be undone.")],
-    run: (applying, progress, copy) =>
-      undo && copy ? undo.remove(applying, keys, progress, copy) : deleteAll(removal, applying, keys, progress),
-  };
+): Promise<KeysDraft<Context> & Pick<EditPlan, "warnings">> {
+  const draft = await removal.draft(context, keys);
+  return { ...draft, warnings: draft.undo ? warnings : [...warnings, text("This cannot be undone.")] };
 }
 
 /** Deletes selected keys. */
@@ -124,13 +107,16 @@ function buildReview(keys: readonly Uint8Array[]) {
   return { title: text("Keys to delete"), text: names.join("\n"), names };
 }
 
-/** Deletes exactly these keys, and reports each that was not deleted. */
-async function deleteAll<Context extends KeyEditContext, Key extends EditedKey>(
-  removal: KeyRemoval<Context, Key>,
-  context: Context,
+/**
+ * Deletes exactly these keys, and reports each that was not deleted.
+ * @param remove Deletes a batch of keys of one database. Returns for each key whether it existed, or why it was not deleted.
+ */
+export async function deleteAll<Key extends EditedKey>(
+  context: KeyEditContext,
   targets: readonly Key[],
+  remove: (keys: readonly Key[]) => Promise<readonly (boolean | Failure)[]>,
   progress: (step: EditStep) => void,
-) {
+): Promise<EditOutcome> {
   const tally = new Tally();
   const meter = new Meter(progress, targets.length);
   const lost: { readonly failure: Failure; readonly key: Uint8Array }[] = [];
@@ -139,7 +125,7 @@ async function deleteAll<Context extends KeyEditContext, Key extends EditedKey>(
   const byDatabase = [...Map.groupBy(targets, ({ database }) => database.path[0]).values()];
   for (const part of byDatabase.flatMap((own) => chunks(own, MAX_BATCH_KEYS))) {
     if (context.signal.aborted) break;
-    const outcomes = await removal.remove(context, part);
+    const outcomes = await remove(part);
     for (const [index, { key }] of part.entries()) {
       const outcome = outcomes[index];
       if (isFailure(outcome)) lost.push({ failure: outcome, key });

@@ -3,7 +3,7 @@ import { clip, shown } from "../../../core/bytes";
 import type { EditOutcome } from "../../../core/contract/edit";
 import { Failure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
-import { allDone } from "../edits";
+import { allDone, type EditDraft } from "../edits";
 import { rowsAbove } from "../names/name-address";
 
 /** What the edits of keys need in every system. */
@@ -17,6 +17,9 @@ export interface EditedKey {
   readonly database: Address;
   readonly key: Buffer;
 }
+
+/** The parts of a plan for many keys that depend on the system. */
+export type KeysDraft<Context> = Pick<EditDraft<Context>, "undo" | "lacksConditionalWrite" | "run">;
 
 /** The key at an address; undefined for anything else. */
 export type KeyAt<Key extends EditedKey> = (address: Address) => Key | undefined;

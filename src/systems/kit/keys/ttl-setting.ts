@@ -1,7 +1,6 @@
-import type { EditStep, Loss } from "../../../core/contract/edit";
-import type { UndoCopy, UndoNeed } from "../../../core/contract/undo";
+import type { EditOutcome, EditStep, Loss } from "../../../core/contract/edit";
 import { knownLoss, NO_LOSS } from "../../../core/edits/edit-plan";
-import { Failure, isFailure, isOutcomeUnknown } from "../../../core/failure";
+import { Failure, isOutcomeUnknown } from "../../../core/failure";
 import { count, duration, plural, type Text, text } from "../../../core/text";
 import { portion } from "../../../core/wording/quantity";
 import { type EditKind, Meter, required, reviewNames, Tally, unsure } from "../edits";
@@ -11,6 +10,7 @@ import {
   gone,
   type KeyAt,
   type KeyEditContext,
+  type KeysDraft,
   selectedKeys,
   shownKey,
   wholeKey,
@@ -26,28 +26,17 @@ export interface TtlSettingOptions<Context extends KeyEditContext, Key extends E
   read(context: Context, keys: readonly Key[]): Promise<readonly (number | undefined)[]>;
   /** Why the server cannot store a time to live of `ttl` milliseconds; undefined if it can. */
   limit?(context: Context, ttl: number): Text | undefined;
-  /** Sets the time to live in milliseconds, or removes it. Rejects with a "changed" failure if there is no such key. */
-  write(context: Context, key: Key, ttl: number | "none"): Promise<void>;
-  /** Present if the change can be undone. */
-  readonly undo?: TtlUndo<Context, Key>;
+  /** The parts of the plan that depend on the system. Its `run` must leave a key alone whose expiry has changed. */
+  draft(context: Context, planned: PlannedTtls<Key>): Promise<KeysDraft<Context>>;
 }
 
-export interface TtlUndo<Context, Key> {
-  /** @param now what `read` has returned */
-  measure(
-    context: Context,
-    keys: readonly Key[],
-    now: readonly (number | undefined)[],
-    ttl: number | "none",
-  ): Promise<UndoNeed>;
-  /** Saves the keys before their change. The caller passes to the result which of them may have been changed. */
-  save(
-    context: Context,
-    keys: readonly Key[],
-    ttl: number | "none",
-    progress: (step: EditStep) => void,
-    copy: UndoCopy,
-  ): Promise<(mayBeChanged: (key: Key) => boolean) => Promise<void>>;
+export interface PlannedTtls<Key> {
+  readonly keys: readonly Key[];
+  /** What `read` has returned, and when it was called. */
+  readonly now: readonly (number | undefined)[];
+  readonly sentAt: number;
+  /** The new time to live in milliseconds. */
+  readonly ttl: number | "none";
 }
 
 /** Sets the time to live of one or more keys; "none" removes it. */
@@ -55,8 +44,7 @@ export const ttlSetting = <Context extends KeyEditContext, Key extends EditedKey
   keyAt,
   read,
   limit,
-  write,
-  undo,
+  draft,
 }: TtlSettingOptions<Context, Key>): EditKind<Context> => ({
   async form(context, targets) {
     const chosen = selectedKeys(targets, keyAt);
@@ -78,12 +66,13 @@ export const ttlSetting = <Context extends KeyEditContext, Key extends EditedKey
   async draft(context, targets, answers) {
     const ttl = requireTtl(required(answers, "ttl"), (ms) => limit?.(context, ms));
     const chosen = selectedKeys(targets, keyAt);
+    const sentAt = Date.now();
     const now = await read(context, chosen);
     const one = chosen.length === 1 ? chosen[0] : undefined;
     if (one && now[0] === -2) throw gone(one.key);
     return {
-      question: formatQuestion(one, chosen.length, ttl),
-      undo: await undo?.measure(context, chosen, now, ttl),
+      ...(await draft(context, { keys: chosen, now, sentAt, ttl })),
+      question: formatTtlQuestion(chosen, ttl),
       destroys: expiryLoss(now, ttl),
       sideEffects: one ? [] : describeLongerLives(now, ttl),
       writes: [],
@@ -98,32 +87,36 @@ export const ttlSetting = <Context extends KeyEditContext, Key extends EditedKey
               chosen.map(({ key }) => wholeKey(key)),
             ),
           }),
-      async run(applying, progress, copy) {
-        const finish = copy && (await undo?.save(applying, chosen, ttl, progress, copy));
-        const changed = new Set<Key>();
-        const tally = new Tally();
-        const meter = new Meter(progress, chosen.length);
-        await tally.each(
-          chosen,
-          applying.signal,
-          async (key) => {
-            meter.add(1, () => text("Changing {0}", shownKey(key.key)));
-            await write(applying, key, ttl).catch((error: unknown) => {
-              if (isFailure(error) && isOutcomeUnknown(error)) changed.add(key);
-              throw error;
-            });
-            changed.add(key);
-          },
-          (error, { key }) => (one ? unsure(error, shownKey(key)) : named(error, key)),
-          (rest) => text("Did not change {0}.", portion(rest.length, chosen.length, "keys")),
-        );
-        await finish?.((key) => changed.has(key));
-        tally.change(...changedByMany(context, chosen));
-        return tally.outcome(tally.succeeded ? [describeNewTtl(one, tally.succeeded, ttl)] : []);
-      },
     };
   },
 });
+
+/**
+ * Changes one key after the other.
+ * @param write Sets the time to live or removes it. Rejects with a "changed" failure if the key is not as planned.
+ */
+export async function writeEachTtl<Key extends EditedKey>(
+  context: KeyEditContext,
+  { keys, ttl }: PlannedTtls<Key>,
+  write: (key: Key) => Promise<void>,
+  progress: (step: EditStep) => void,
+): Promise<EditOutcome> {
+  const one = keys.length === 1 ? keys[0] : undefined;
+  const tally = new Tally();
+  const meter = new Meter(progress, keys.length);
+  await tally.each(
+    keys,
+    context.signal,
+    (key) => {
+      meter.add(1, () => text("Changing {0}", shownKey(key.key)));
+      return write(key);
+    },
+    (error, { key }) => (one ? unsure(error, shownKey(key)) : named(error, key)),
+    (rest) => text("Did not change {0}.", portion(rest.length, keys.length, "keys")),
+  );
+  tally.change(...changedByMany(context, keys));
+  return tally.outcome(tally.succeeded ? [describeNewTtl(one, tally.succeeded, ttl)] : []);
+}
 
 /** The loss that a new time to live causes: shortening it is a delayed deletion. */
 function expiryLoss(current: readonly (number | undefined)[], ttl: number | "none"): Loss {
@@ -164,7 +157,9 @@ function named(error: unknown, key: Buffer): Failure {
   return new Failure({ code, what: text("Not changed: {0}. {1}", shownKey(key), what), why, fix, cause: error });
 }
 
-function formatQuestion(one: EditedKey | undefined, many: number, ttl: number | "none"): Text {
+export function formatTtlQuestion(keys: readonly EditedKey[], ttl: number | "none"): Text {
+  const many = keys.length;
+  const one = many === 1 ? keys[0] : undefined;
   if (ttl === "none")
     return one
       ? text("Remove the time to live of {0}?", shownKey(one.key))

@@ -1,9 +1,9 @@
-import type { Failure } from "../../../core/failure";
+import { Failure, isFailure } from "../../../core/failure";
 import { globber } from "../../../core/names/matcher";
 import { size, text } from "../../../core/text";
-import { type KeyRemoval, keyDeletion, patternDeletion } from "../../kit/keys/deletion";
-import { type EditedKey, gone } from "../../kit/keys/edited-key";
-import { ttlSetting } from "../../kit/keys/ttl-setting";
+import { deleteAll, type KeyRemoval, keyDeletion, patternDeletion } from "../../kit/keys/deletion";
+import { changedMeanwhile, type EditedKey, gone } from "../../kit/keys/edited-key";
+import { ttlSetting, writeEachTtl } from "../../kit/keys/ttl-setting";
 import { beginDump } from "../client/begin-dump";
 import { namesIn } from "../client/dumped-items";
 import { isPlain, writtenKey } from "../client/items";
@@ -17,9 +17,16 @@ import {
   ttlLimit,
   unchangeable,
 } from "./context";
+import { type ItemMark, isSameItem, readMarks } from "./planned-items";
 
 /** milliseconds to wait while the server makes another list */
 const TIMEOUT_MS = 5_000;
+
+const WRITTEN_SINCE = new Failure({
+  code: "changed",
+  what: text("Another client has written there since the plan."),
+  fix: text("Refresh, review the change, and try again."),
+});
 
 export const ttlChange = ttlSetting<MemcachedEditContext, EditedKey>({
   keyAt,
@@ -31,13 +38,33 @@ export const ttlChange = ttlSetting<MemcachedEditContext, EditedKey>({
     );
     return found.map((item) => (item === "gone" ? -2 : item?.ttl));
   },
-  async write({ client, signal, now }, { key }, ttl) {
-    assertChangeable(key);
-    const line = `touch ${writtenKey(key)} ${encodeExpiry(ttl, now)}`;
-    const found = await client.ask([{ line }], signal, (responses) => responses.match(/^TOUCHED$/, "NOT_FOUND"));
-    if (!found) throw gone(key);
+  async draft(planning, planned) {
+    const marks = await readMarks(planning, planned.keys);
+    return {
+      // `touch` takes no CAS number.
+      lacksConditionalWrite: true,
+      run: (context, progress) =>
+        writeEachTtl(context, planned, (key) => writeTtl(context, key, marks.get(key), planned.ttl), progress),
+    };
   },
 });
+
+async function writeTtl(
+  context: MemcachedEditContext,
+  target: EditedKey,
+  planned: ItemMark | undefined,
+  ttl: number | "none",
+): Promise<void> {
+  const { client, signal, now } = context;
+  const { key } = target;
+  assertChangeable(key);
+  const mark = (await readMarks(context, [target])).get(target);
+  if (!mark) throw gone(key);
+  if (!isSameItem(planned, mark)) throw changedMeanwhile(key);
+  const line = `touch ${writtenKey(key)} ${encodeExpiry(ttl, now)}`;
+  const found = await client.ask([{ line }], signal, (responses) => responses.match(/^TOUCHED$/, "NOT_FOUND"));
+  if (!found) throw gone(key);
+}
 
 const removal: KeyRemoval<MemcachedEditContext, EditedKey> = {
   keyAt,
@@ -51,22 +78,52 @@ const removal: KeyRemoval<MemcachedEditContext, EditedKey> = {
       return item?.memory === undefined ? text("size unknown") : text("{0} of memory", size(item.memory));
     });
   },
-  async remove({ client, signal }, keys) {
-    const possible = keys.filter(({ key }) => isPlain(key));
-    const requests = possible.map(({ key }) => ({ line: `delete ${writtenKey(key)}` }));
-    const existed = new Map<EditedKey, boolean>();
-    let lost: Failure | undefined;
-    if (possible.length)
-      await client
-        .ask(requests, signal, async (responses) => {
-          for (const key of possible) existed.set(key, (await responses.match(/^DELETED$/, "NOT_FOUND")) !== undefined);
-        })
-        .catch((error: Failure) => {
-          lost = error;
-        });
-    return keys.map((key) => existed.get(key) ?? (isPlain(key.key) ? (lost ?? gone(key.key)) : unchangeable(key.key)));
+  async draft(planning, keys) {
+    const marks = await readMarks(planning, keys);
+    const isAtomic = planning.items.keepsOrder && [...marks.values()].every(({ cas }) => cas > 0n);
+    return {
+      lacksConditionalWrite: !isAtomic,
+      run: (context, progress) =>
+        deleteAll(context, keys, (part) => removeUnchanged(context, part, marks, isAtomic), progress),
+    };
   },
 };
+
+/** @param isAtomic whether the server compares the CAS number as it deletes, which `md` does since 1.6 */
+async function removeUnchanged(
+  context: MemcachedEditContext,
+  keys: readonly EditedKey[],
+  planned: ReadonlyMap<EditedKey, ItemMark>,
+  isAtomic: boolean,
+): Promise<readonly (boolean | Failure)[]> {
+  const { client, signal } = context;
+  const now = await readMarks(context, keys).catch((error: Failure) => error);
+  if (isFailure(now)) return keys.map(() => now);
+  const results = new Map<EditedKey, boolean | Failure>();
+  for (const target of keys) {
+    const mark = now.get(target);
+    if (!isPlain(target.key)) results.set(target, unchangeable(target.key));
+    else if (!mark || !isSameItem(planned.get(target), mark)) results.set(target, mark ? WRITTEN_SINCE : false);
+  }
+  const same = keys.filter((target) => !results.has(target));
+  const requests = same.map((target) => ({
+    line: isAtomic ? `md ${writtenKey(target.key)} C${now.get(target)?.cas}` : `delete ${writtenKey(target.key)}`,
+  }));
+  let lost: Failure | undefined;
+  if (same.length)
+    await client
+      .ask(requests, signal, async (responses) => {
+        for (const target of same) {
+          // Before 1.6.10, `md` confirms with OK.
+          const [status] = (await responses.match(/^(DELETED|HD|OK|EX|NOT_FOUND|NF) ?$/)) ?? [];
+          results.set(target, status === "EX" ? WRITTEN_SINCE : status !== "NF" && status !== "NOT_FOUND");
+        }
+      })
+      .catch((error: Failure) => {
+        lost = error;
+      });
+  return keys.map((target) => results.get(target) ?? lost ?? false);
+}
 
 export const deletion = keyDeletion(removal);
 

@@ -2,6 +2,7 @@ import { type Address, child } from "../../../core/address";
 import { withoutCutCharacter } from "../../../core/binary/utf8-character";
 import { isReadable } from "../../../core/bytes";
 import type { Answers, EditInput } from "../../../core/contract/edit";
+import type { SideLoss } from "../../../core/contract/side-loss";
 import { ONLY_ADDS } from "../../../core/edits/edit-plan";
 import { Failure, orNothing } from "../../../core/failure";
 import { duration, type Text, text } from "../../../core/text";
@@ -10,7 +11,7 @@ import { changedMeanwhile, type EditedKey, gone, keyChanged, selectedKey, shownK
 import { keyNameInput, ttlInput, VALUE_INPUT } from "../../kit/keys/inputs";
 import { findPrefix, listNeighbors, missingTtlEffects } from "../../kit/keys/neighbors";
 import { requireTtl, ttlProblem, ttlText } from "../../kit/keys/ttl";
-import { isNearLimit, lineBreakChange, overwriteLoss, withEviction } from "../../kit/overwrite";
+import { lineBreakChange, overwriteLoss } from "../../kit/overwrite";
 import { MAX_COMPARED_BYTES } from "../../kit/usual-format";
 import { type ItemValue, itemSource } from "../client/items";
 import { numberIn, readStats } from "../client/stats";
@@ -25,6 +26,8 @@ import {
 } from "./context";
 
 const MAX_FLAGS = 2 ** 32 - 1;
+/** The share of the memory limit above which a write may evict. Other clients write between the plan and the edit. */
+const MAX_FILLED = 0.9;
 
 const flagsProblem = (answer: string): Text | undefined =>
   /^\d{1,10}$/.test(answer) && Number(answer) <= MAX_FLAGS
@@ -75,7 +78,8 @@ async function writePlan(
   const written = { label: text("Value"), bytes: data, source: itemSource(key, flags) };
   return {
     question: before ? text("Replace the value of {0}?", name) : text("Create the key {0}?", name),
-    destroys: withEviction(before ? overwriteLoss(before.total) : ONLY_ADDS, await mayEvict(context, data.length)),
+    destroys: before ? overwriteLoss(before.total) : ONLY_ADDS,
+    sideLosses: await foreseeEviction(context, data.length),
     sideEffects: [
       ...(before ? numberEffects(before.bytes, data, before.flags === flags ? flags : 0) : []),
       ...(before && before.flags !== flags
@@ -126,7 +130,8 @@ export async function savePlan(
   const name = shownKey(key);
   return {
     question: text("Save {0}?", name),
-    destroys: withEviction(overwriteLoss(before.total), await mayEvict(context, content.length)),
+    destroys: overwriteLoss(before.total),
+    sideLosses: await foreseeEviction(context, content.length),
     sideEffects: [...numberEffects(loaded, content, before.flags), ...lineBreakChange(loaded, content)],
     writes: [{ label: text("Value"), bytes: content, source: itemSource(key, before.flags), replaces: loaded }],
     warnings: keptFlags(before.flags),
@@ -182,12 +187,15 @@ const keptFlags = (flags: number): readonly Text[] =>
   flags ? [text("It keeps its flags ({0}), so clients will decode the new value like the old one.", flags)] : [];
 
 /** A single slab class can be full while the total is far from the limit; earlier evictions reveal that. */
-async function mayEvict({ client, signal }: MemcachedEditContext, bytes: number): Promise<boolean> {
+async function foreseeEviction({ client, signal }: MemcachedEditContext, bytes: number): Promise<readonly SideLoss[]> {
   const stats = await readStats(client, "", signal);
   const [evictions = 0, used = 0, limit = 0] = ["evictions", "bytes", "limit_maxbytes"].map((name) =>
     numberIn(stats, name),
   );
-  return evictions > 0 || isNearLimit(used + bytes, limit);
+  if (evictions === 0 && !(limit > 0 && used + bytes > MAX_FILLED * limit)) return [];
+  return [
+    { kind: "evictions", what: text("The server is near its memory limit and may evict other keys to make room.") },
+  ];
 }
 
 /** Read again at the write: time has passed since the plan, and `touch` does not change the CAS value. */

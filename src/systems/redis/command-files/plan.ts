@@ -7,7 +7,6 @@ import { badLine } from "../../kit/transfer/lines";
 import { refusalText } from "../client/refusals";
 import { type RedisEditContext, resolveSpace } from "../keys/edit-context";
 import { TEMPORARY_MARK } from "../permits/imports";
-import { warnOfEviction } from "../transfer/eviction";
 import { findExisting } from "../transfer/existing-keys";
 import { toImportDraft } from "../transfer/import-draft";
 import { KeyPlan } from "../transfer/key-plan";
@@ -30,7 +29,7 @@ export async function planCommandFile(
   input: ImportInput,
   { replace = false }: ImportOptions,
 ): Promise<EditDraft<RedisEditContext>> {
-  const { opened, signal } = context;
+  const { signal } = context;
   const { db } = resolveSpace([target], context);
   const checked = await checkFile(input, db, signal);
   const { keys, selections, bytes } = checked;
@@ -48,10 +47,10 @@ export async function planCommandFile(
   if (keys.size === 0) throw invalid(text("{0} has no command that writes a key.", input.name));
   await assertSupported(context, input, checked);
   const { plan, actions } = await decideKeys(context, input, checked, replace);
-  const eviction = await warnOfEviction(opened, plan.written, Math.ceil((bytes * plan.written) / keys.size), signal);
   return toImportDraft(context, target, {
     plan,
-    warnings: [...eviction, ...listWarnings(checked, plan)],
+    bytes: Math.ceil((bytes * plan.written) / keys.size),
+    warnings: listWarnings(checked, plan),
     notes: listNotes(checked, plan),
     feed(applying, writer, flush) {
       writer.report.skipped += plan.counts.skip;
@@ -99,6 +98,7 @@ async function decideKeys(
         if (!exists || replace) actions[indexes[at] as number] = exists ? REPLACE : ADD;
       });
     }
+    await plan.readReplaced(context);
   }
   return { plan, actions };
 }

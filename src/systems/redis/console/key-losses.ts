@@ -14,7 +14,7 @@ import { readStored, type Stored, storedText } from "../edits/stored";
 import { fromLatin1 } from "../values/entries";
 import type { KeyReader } from "../values/key-reader";
 import type { ConsoleCall } from "./call";
-import { type Describe, EMPTIES, listThreats, MAY_EMPTY, type Threat } from "./loss-rules";
+import { type Describe, destroysValue, EMPTIES, listThreats, MAY_EMPTY, type Threat } from "./loss-rules";
 
 const MAX_BATCH_READS = 500;
 /** Characters of a string that the confirmation shows. */
@@ -29,6 +29,8 @@ const UNCHECKED: Describe = (key, content) =>
 export interface KeyLoss {
   readonly key: ByteString;
   readonly what: Text;
+  /** True if the whole value is lost, and not only a part, a group or the time to live. */
+  readonly isWhole: boolean;
 }
 
 /** The threats by the present name of their key, which an earlier line may rename. */
@@ -53,7 +55,7 @@ function groupThreats(calls: readonly ConsoleCall[]): ReadonlyMap<ByteString, re
 /** Reads only the keys that a line can destroy. */
 export async function findLosses(calls: readonly ConsoleCall[], read: (key: Buffer) => KeyReader): Promise<KeyLoss[]> {
   const losses = await mapInChunks([...groupThreats(calls)], async ([key, threats]) =>
-    (await describeLosses(read(fromLatin1(key)), threats)).map((what) => ({ key, what })),
+    (await describeLosses(read(fromLatin1(key)), threats)).map((loss) => ({ key, ...loss })),
   );
   return losses.flat();
 }
@@ -64,12 +66,12 @@ async function mapInChunks<T, R>(items: readonly T[], read: (item: T) => Promise
   return results;
 }
 
-async function describeLosses(reader: KeyReader, threats: readonly Threat[]): Promise<readonly Text[]> {
+async function describeLosses(reader: KeyReader, threats: readonly Threat[]): Promise<readonly Omit<KeyLoss, "key">[]> {
   const stored = await readStored(reader).catch((error: unknown) =>
     hasCode(error, "denied") ? null : Promise.reject(error),
   );
   // A user who may only write can still run the line.
-  if (stored === null) return [UNCHECKED(shownKey(reader.key), text("type unknown"))];
+  if (stored === null) return [{ what: UNCHECKED(shownKey(reader.key), text("type unknown")), isWhole: false }];
   const losses = stored ? await judgeThreats(reader, stored, threats) : [];
   if (!stored || !losses.length) return [];
   const value = stored.type === "string" ? await previewString(reader) : undefined;
@@ -79,10 +81,11 @@ async function describeLosses(reader: KeyReader, threats: readonly Threat[]): Pr
     stored.type === "stream" &&
     stored.length &&
     plural(stored.length, "stream with 1 entry", "stream with {0} entries");
-  const texts = losses.map((describe) =>
-    describe(shownKey(reader.key), ([EMPTIES, MAY_EMPTY].includes(describe) && entries) || content),
-  );
-  return [...new Map(texts.map((one) => [inEnglish(one), one])).values()];
+  const described = losses.map((describe) => ({
+    what: describe(shownKey(reader.key), ([EMPTIES, MAY_EMPTY].includes(describe) && entries) || content),
+    isWhole: destroysValue(describe),
+  }));
+  return [...new Map(described.map((one) => [inEnglish(one.what), one])).values()];
 }
 
 /** The losses that happen to one existing key, in the order of the lines. */

@@ -1,4 +1,5 @@
 // What a write can destroy, for each `loss` in the table of commands. A rule finds arguments by their role, not their position.
+import { parse } from "jsonc-parser";
 import { duration, type Text, text } from "../../../core/text";
 import { shownKey } from "../../kit/keys/edited-key";
 import type { Command } from "../allowed";
@@ -120,7 +121,7 @@ const RULES: Readonly<Record<LossKind, LossRule>> = {
   renames: (call) => (isSelfMove(call) ? [] : overwrites(call)),
   copies: (call) => (call.has("REPLACE") && !isSelfMove(call) ? overwrites(call) : []),
   // A patch that is no object replaces its target.
-  mergesJson: (call) => (/^\s*\{/.test(call.get("value") ?? "") ? [] : overwrites(call)),
+  mergesJson: (call) => (hasObjectPatch(call) ? threatenMembers(call) : overwrites(call)),
 
   expires(call) {
     const ttl = findNewTtl(call);
@@ -220,5 +221,40 @@ const RULES: Readonly<Record<LossKind, LossRule>> = {
 /** Whether a JSON path selects the whole document, or all of its members. */
 const isRoot = (path: ByteString = "$"): boolean => /^(?:\$|\.|\$\.?\.\*|\$\[(?:\*|0?:)\])$/.test(path);
 
-export const listThreats: LossRule = (call, added) =>
-  call.spec.loss && isRoot(call.get("path")) ? RULES[call.spec.loss](call, added) : [];
+const hasObjectPatch = (call: ConsoleCall): boolean => /^\s*\{/.test(call.get("value") ?? "");
+
+/** A patch can overwrite or delete the members that it names, if its target has them. */
+function threatenMembers(call: ConsoleCall): Threat[] {
+  const describe: Describe = (key) => text("Can overwrite members of {0} in {1}.", showPath(call), key);
+  return threaten(call, describe, async (reader) => {
+    const patch: unknown = parse(getBytes(call, "value").toString());
+    const present = [await reader.ask("JSON.OBJKEYS", getBytes(call, "path"))].flat(2);
+    // The patch replaces a target that is no object.
+    return present.some((name) => name === null || Object.hasOwn(Object(patch), `${name}`));
+  });
+}
+
+const showPath = (call: ConsoleCall): string => shownKey(getBytes(call, "path"));
+
+/** A line with a path below the root of a JSON document destroys what exists there, unless it only pops one element. */
+function threatenPart(call: ConsoleCall, loss: LossKind): readonly Threat[] {
+  if (loss === "mergesJson" && hasObjectPatch(call)) return threatenMembers(call);
+  if (loss === "pops" || call.has("NX")) return [];
+  const describe: Describe = (key) =>
+    loss === "deletes"
+      ? text("Deletes {0} in {1}.", showPath(call), key)
+      : text("Overwrites {0} in {1}.", showPath(call), key);
+  return threaten(call, describe, async (reader) =>
+    [await reader.ask("JSON.TYPE", getBytes(call, "path"))].flat(2).some((type) => type !== null),
+  );
+}
+
+export function listThreats(call: ConsoleCall, added: number): readonly Threat[] {
+  const { loss } = call.spec;
+  if (!loss) return [];
+  return isRoot(call.get("path")) ? RULES[loss](call, added) : threatenPart(call, loss);
+}
+
+/** Whether a loss is that of a key's whole value. */
+export const destroysValue = (describe: Describe): boolean =>
+  [DELETES, OVERWRITES, EMPTIES, MAY_EMPTY].includes(describe);

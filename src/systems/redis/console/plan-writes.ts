@@ -14,6 +14,7 @@ import { isUncheckedUse } from "../commands/command";
 import type { RedisEditKind } from "../edits/context";
 import { planDraft } from "../edits/source";
 import type { RedisEditContext } from "../keys/edit-context";
+import { PlannedKeys } from "../transfer/planned-keys";
 import type { RedisTree } from "../tree/redis-tree";
 import { fromLatin1 } from "../values/entries";
 import { KeyReader } from "../values/key-reader";
@@ -41,6 +42,9 @@ const SCRIPT_BLOCKS = asRoutine(
   text("A script blocks all other clients while it runs, and cannot be stopped after its first write."),
 );
 
+/** The lines of each session that were last refused for a changed key. Running them again offers to destroy a busy key anyway. */
+const refusedScripts = new WeakMap<RedisTree, string>();
+
 export interface WriteConsole extends WriteTarget {
   readonly tree: RedisTree;
   /** for the reads of the plan */
@@ -56,11 +60,16 @@ export async function planWrites(
   let destroysKeys = false;
   let calls: readonly LineCall[] = [];
   const { timeout } = target.tree.context;
-  const draft: RedisEditKind["draft"] = async () => {
+  const draft: RedisEditKind["draft"] = async (planning) => {
     if (lines.length > MAX_LINES)
       throw invalid(text("These are too many writes for the console. Import them as a file."));
     calls = await lookUpUnchecked(target, lines.map(parseCall), signal);
     const losses = await inspect(target, calls, signal);
+    const script = lines.map((line) => line.text).join("\n");
+    const isInsisting = refusedScripts.get(target.tree) === script;
+    const whole = new Set(losses.flatMap(({ key, isWhole }) => (isWhole && !isInsisting ? key : [])));
+    const compared = [...whole].map((key) => ({ db: target.db, key: fromLatin1(key) }));
+    const planned = await PlannedKeys.read(planning, compared);
     const unknown = calls.filter(({ call }) => call.spec.use === "write" && !call.fits);
     const flushes = calls.some(({ call }) => mayFlush(call));
     destroysKeys = losses.length > 0 || unknown.length > 0 || flushes;
@@ -76,14 +85,22 @@ export async function planWrites(
         label: line.label ? text("Command") : text("Line {0}", `${line.number}`),
         text: line.label ?? line.text.trim(),
       })),
-      warnings: losses.length ? [text("What other clients add to these keys meanwhile is lost too.")] : [],
+      warnings:
+        losses.length && isInsisting ? [text("What other clients add to these keys meanwhile is lost too.")] : [],
       detail: [],
-      button: text("Run"),
+      button: losses.length && isInsisting ? text("Run Anyway") : text("Run"),
       async run(context, progress) {
         // The confirmation may have been open for long.
-        const planned = new Set(losses.map(({ key }) => key));
-        const unplanned = (await inspect(target, calls, context.signal)).find(({ key }) => !planned.has(key));
-        if (unplanned) throw changedSincePlan(unplanned);
+        refusedScripts.delete(target.tree);
+        const shown = new Set(losses.map(({ key }) => key));
+        const unplanned = (await inspect(target, calls, context.signal)).find(({ key }) => !shown.has(key));
+        if (unplanned) throw changedSincePlan(fromLatin1(unplanned.key));
+        // The lines are sent as they are, so no transaction of ours can surround them.
+        const changed = compared[(await planned.compare(context, compared)).indexOf("differs")];
+        if (changed) {
+          refusedScripts.set(target.tree, script);
+          throw changedSincePlan(changed.key);
+        }
         const stopper = new ScriptStopper(timeout(), context.signal);
         const failed = await sendWrites(target, context, calls, stopper, progress).finally(() => stopper.close());
         return { done: [], failed, left: [], changed: listChanged(context, target.database, calls) };
@@ -180,10 +197,10 @@ function describeLosses(
   return { destroys: unknownLoss([...named, what].reduce(joinSentences), why), review };
 }
 
-const changedSincePlan = ({ key }: KeyLoss): Failure =>
+const changedSincePlan = (key: Buffer): Failure =>
   new Failure({
     code: "changed",
-    what: text("Another client has written {0} meanwhile, so nothing was sent.", shownKey(fromLatin1(key))),
+    what: text("Another client has written {0} meanwhile, so nothing was sent.", shownKey(key)),
     fix: text("Run the lines again to see what they would destroy."),
   });
 

@@ -1,23 +1,22 @@
-import { type Failure, hasCode, isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { type KeyRemoval, keyDeletion, patternDeletion } from "../../kit/keys/deletion";
-import type { Outcome } from "../client/client";
-import { ifUnavailable, numberIn } from "../client/replies";
+import { ifUnavailable } from "../client/replies";
+import { readTtls } from "../keys/ask-each";
 import { type RedisEditContext, resolveSpace } from "../keys/edit-context";
 import { KEYS_MOVED, KeyWalk, planWalk } from "../keys/key-walk";
 import { type KeyTarget, listDatabaseNames } from "../keys/target";
-import { askEach, createReader, keyAt, readTtls } from "./context";
+import { MAX_OPENED_KEYS, PlannedKeys } from "../transfer/planned-keys";
+import { createReader, keyAt, type RedisEditKind } from "./context";
 import { deleteChecked } from "./delete-checked";
+import type { CheckKeys } from "./matches/key-change";
 import { readStored, storedText } from "./stored";
 import { measureKeys } from "./undo/saved-keys";
 
-/** The confirmation only counts a longer list of keys, so their sizes are not read. */
-const MAX_MEASURED_KEYS = 20;
-
-const removal: KeyRemoval<RedisEditContext, KeyTarget> = {
+const buildRemoval = (checkKeys?: CheckKeys): KeyRemoval<RedisEditContext, KeyTarget> => ({
   keyAt,
+  // The confirmation only counts a longer list of keys, so their sizes are not read.
   contents: async (context, keys) =>
-    keys.length > MAX_MEASURED_KEYS
+    keys.length > MAX_OPENED_KEYS
       ? (await readTtls(context, keys)).map((ttl) => (ttl === -2 ? undefined : text("size unknown")))
       : Promise.all(
           keys.map((key) =>
@@ -27,20 +26,22 @@ const removal: KeyRemoval<RedisEditContext, KeyTarget> = {
             ),
           ),
         ),
-  remove: unlinkAll,
   namePlace: (keys) => listDatabaseNames(keys).join(", "),
-  undo: {
-    measure: measureKeys,
-    remove: (context, keys, progress, copy) => deleteChecked(context, keys, progress, { copy }),
+  async draft(context, keys) {
+    const [planned, undo] = await Promise.all([PlannedKeys.read(context, keys), measureKeys(context, keys)]);
+    return {
+      undo,
+      run: (applying, progress, copy) => deleteChecked(applying, keys, progress, { copy, checkKeys, planned, undo }),
+    };
   },
-};
+});
 
-/** Deletes selected keys. */
-export const deletion = keyDeletion(removal);
+/** Deletes selected keys. @param checkKeys the search that has found them */
+export const buildDeletion = (checkKeys?: CheckKeys): RedisEditKind => keyDeletion(buildRemoval(checkKeys));
 
 /** Deletes the keys that match when the edit is planned. They are listed first, and no other key is deleted. */
 export const deletionByPattern = patternDeletion({
-  ...removal,
+  ...buildRemoval(),
   resolveSpace,
   keyIn: ({ db, database }, key) => ({ kind: "key", db, database, key }) as const,
   /** Scans every master to its end. A key that moves between them meanwhile may be missing; it is then not deleted. */
@@ -60,27 +61,3 @@ export const deletionByPattern = patternDeletion({
     return (await walk.hasMoved(signal)) ? KEYS_MOVED : undefined;
   },
 });
-
-/**
- * Deletes keys together. UNLINK frees the memory later, so that large keys do not block the server; DEL is used if the
- * server or the user does not have UNLINK. Returns for each whether the key existed.
- */
-async function unlinkAll(
-  context: RedisEditContext,
-  part: readonly KeyTarget[],
-): Promise<readonly (boolean | Failure)[]> {
-  const attempt = (name: "UNLINK" | "DEL", keys: readonly KeyTarget[]): Promise<readonly Outcome[]> =>
-    askEach(context, [name], keys).catch((error: unknown) => {
-      if (isFailure(error)) return keys.map(() => error);
-      throw error;
-    });
-  const outcomes = [...(await attempt("UNLINK", part))];
-  const isLacking = (outcome: unknown) => hasCode(outcome, "unsupported") || hasCode(outcome, "denied");
-  const again = part.flatMap((key, index) => (isLacking(outcomes[index]) ? [{ key, index }] : []));
-  const second = await attempt(
-    "DEL",
-    again.map(({ key }) => key),
-  );
-  for (const [at, { index }] of again.entries()) outcomes[index] = second[at] ?? null;
-  return outcomes.map((outcome) => (isFailure(outcome) ? outcome : numberIn(outcome) === 1));
-}

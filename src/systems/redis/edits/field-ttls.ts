@@ -1,16 +1,21 @@
 // HSET removes the time to live that a field has of its own (Redis 7.4, Valkey 9), so edits restore it.
+import { chunks } from "../../../core/collections/chunks";
 import { plural, type Text, text } from "../../../core/text";
 import type { Command } from "../allowed";
 import { readTtls } from "../values/field-ttls";
 import type { KeyReader } from "../values/key-reader";
 import type { Value } from "./value";
 
+/** The fields of one command. */
+const MAX_FIELDS = 1_000;
+
 /** undefined if the user may not read them */
-type FieldTtls = readonly (readonly [field: Buffer, ms: number])[] | undefined;
+export type FieldTtls = readonly (readonly [field: Buffer, ms: number])[] | undefined;
 
 /** The fields that have a time to live. */
 export async function readFieldTtls(reader: KeyReader, fields: readonly Buffer[]): Promise<FieldTtls> {
-  const ttls = await readTtls(reader, fields);
+  const parts = await Promise.all(chunks(fields, MAX_FIELDS).map((part) => readTtls(reader, part)));
+  const ttls = parts.every((part) => part !== undefined) ? parts.flat() : undefined;
   return ttls?.flatMap((ms, index) => (ms >= 0 && fields[index] ? [[fields[index], ms] as const] : []));
 }
 

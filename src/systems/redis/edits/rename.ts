@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from "node:util";
 import { child } from "../../../core/address";
 import { utf8 } from "../../../core/bytes";
 import type { UndoCopy } from "../../../core/contract/undo";
@@ -14,9 +13,10 @@ import { ask } from "../client/deployment";
 import { numberIn, textIn } from "../client/replies";
 import type { RedisEditContext } from "../keys/edit-context";
 import type { NamedKey } from "../keys/target";
-import { commit, sendStep } from "./commands";
+import { commit, sendStep } from "../transactions/transaction";
+import { PlannedKeys } from "../transfer/planned-keys";
 import { createReader, type RedisEditKind, requireKey } from "./context";
-import { readStored, type Stored, storedText } from "./stored";
+import { readStored, storedText } from "./stored";
 import { toBase64, writeNote } from "./undo/notes";
 import { findKeyCaveat } from "./undo/permissions";
 import { measureKeys, SavedKeys } from "./undo/saved-keys";
@@ -51,6 +51,7 @@ export const renaming: RedisEditKind = {
       });
     }
     if (textIn(await createReader(context, source).ask("TYPE")) === "none") throw gone(key);
+    const planned = await PlannedKeys.read(context, [target]);
     const replaced = await readStored(createReader(context, target));
     return {
       question: replaced
@@ -70,7 +71,7 @@ export const renaming: RedisEditKind = {
       detail: replaced ? [] : [text("Its value and time to live are unchanged.")],
       button: replaced ? text("Replace") : text("Rename"),
       async run(context, _progress, copy) {
-        await (replaced ? renameOver(context, source, target, replaced, copy) : renameToFree(context, source, to));
+        await (replaced ? renameOver(context, source, target, planned, copy) : renameToFree(context, source, to));
         const done = replaced
           ? text("Renamed {0} to {1}, and replaced the earlier {1}.", was, will)
           : text("Renamed {0} to {1}.", was, will);
@@ -95,7 +96,7 @@ async function renameOver(
   context: RedisEditContext,
   source: NamedKey,
   target: NamedKey,
-  planned: Stored,
+  planned: PlannedKeys,
   copy: UndoCopy | undefined,
 ): Promise<void> {
   const { db, key } = source;
@@ -104,7 +105,7 @@ async function renameOver(
   await sendStep(context, db, key, ["WATCH", key, target.key]);
   await saved?.assertUnchanged([source, target]);
   if (textIn(await createReader(context, source).ask("TYPE")) === "none") throw gone(key);
-  if (!isDeepStrictEqual(await readStored(createReader(context, target)), planned)) throw changedMeanwhile(target.key);
+  if ((await planned.compare(context, [target], { known: saved }))[0] !== "matches") throw changedMeanwhile(target.key);
   // Without DEL, RediSearch would keep the replaced value in its indexes.
   const commands = [["DEL", target.key] as const, ["RENAME", key, target.key] as const];
   if (!(await commit(context, db, key, commands))) throw changedMeanwhile(target.key);

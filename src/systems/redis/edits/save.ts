@@ -7,17 +7,19 @@ import { plural, type Text, text } from "../../../core/text";
 import { type EditDraft, invalid } from "../../kit/edits";
 import { changedMeanwhile, keyChanged, shownKey } from "../../kit/keys/edited-key";
 import { ttlText } from "../../kit/keys/ttl";
-import { lineBreakChange, withEviction } from "../../kit/overwrite";
+import { lineBreakChange } from "../../kit/overwrite";
 import { numberIn } from "../client/replies";
 import type { RedisEditContext } from "../keys/edit-context";
 import { parseTarget } from "../keys/target";
-import { changes, hasMembers, inTransaction, listEntryChanges, MAX_ATTEMPTS } from "./commands";
+import { inTransaction, MAX_ATTEMPTS } from "../transactions/transaction";
+import { foreseeEvictionBy } from "../transfer/eviction";
+import { changes, hasMembers, listEntryChanges } from "./commands";
 import { createReader, readWhole, type WholeValue } from "./context";
 import { compareSaved, OVERWRITES_LATER, saveLoss, writtenParts } from "./effects";
 import { compareFields, fieldTtlEffects, readKeptTtls, restoreFieldTtls, warnOfDroppedTtls } from "./field-ttls";
 import { listJsonChanges } from "./json-changes";
 import { findOnlyChange } from "./list-changes";
-import { mayEvict, remainingTtl } from "./stored";
+import { remainingTtl } from "./stored";
 import { describeEntries } from "./undo/entries";
 import { correctNote, isOutdated, writeNote } from "./undo/notes";
 import { findKeyCaveat } from "./undo/permissions";
@@ -71,9 +73,8 @@ export async function savePlan(
         ? text("Save {0}?", name)
         : text("Change {0}?", text("element {0} of {1}", `${element}`, name)),
     ...(planned.length > 0 && { undo: withCaveat(undoFromValues(now.bytes.length + content.length), caveat) }),
-    destroys: planned.length
-      ? withEviction(saveLoss(before, after), await mayEvict(context, db, key, content.length))
-      : NO_LOSS,
+    destroys: planned.length ? saveLoss(before, after) : NO_LOSS,
+    sideLosses: planned.length ? await foreseeEvictionBy(context, found, content.length) : [],
     sideEffects: [
       ...(overwrites ? [OVERWRITES_LATER] : []),
       ...(now.type === "string" ? lineBreakChange(loaded, content) : []),

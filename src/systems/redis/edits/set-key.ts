@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { child } from "../../../core/address";
-import type { Answers, EditInput, Loss } from "../../../core/contract/edit";
+import type { Answers, EditInput } from "../../../core/contract/edit";
 import { ONLY_ADDS } from "../../../core/edits/edit-plan";
 import { Failure } from "../../../core/failure";
 import { duration, size, type Text, text, verbatim } from "../../../core/text";
@@ -9,19 +9,21 @@ import { changedMeanwhile, gone, keyChanged, shownKey } from "../../kit/keys/edi
 import { keyNameInput, ttlInput, VALUE_INPUT } from "../../kit/keys/inputs";
 import { requireTtl, ttlProblem } from "../../kit/keys/ttl";
 import { keyValue } from "../../kit/names/name-address";
-import { withEviction } from "../../kit/overwrite";
 import { type ComparedBytes, MAX_COMPARED_BYTES } from "../../kit/usual-format";
 import type { Command } from "../allowed";
 import { bytesIn, ifUnavailable } from "../client/replies";
 import { type RedisEditContext, resolveSpace } from "../keys/edit-context";
 import type { KeyTarget } from "../keys/target";
-import type { KeyReader } from "../values/key-reader";
+import { inTransaction } from "../transactions/transaction";
+import { foreseeEvictionBy } from "../transfer/eviction";
+import { PlannedKeys } from "../transfer/planned-keys";
 import { isCollection, isWritable, type WritableType } from "../values/types";
-import { creation, inTransaction } from "./commands";
+import { creation } from "./commands";
 import { createReader, type RedisEditKind, requireKey } from "./context";
 import { compareReplaced, replacementLoss, writtenParts } from "./effects";
+import { fieldTtlEffects, readFieldTtls, restoreFieldTtls } from "./field-ttls";
 import { compareNewKey, type KeyNeighbors, sampleEntries } from "./neighbors";
-import { mayEvict, readStored, remainingTtl, type Stored, storedText } from "./stored";
+import { readStored, remainingTtl, type Stored, storedText } from "./stored";
 import { measureKeys } from "./undo/saved-keys";
 import { saveReplaced } from "./undo/whole-keys";
 import { parseValue, type Value } from "./value";
@@ -101,20 +103,26 @@ async function writePlan(
   if (content.length > MAX_CONTENT_BYTES) throw tooLarge(content.length);
   const value = parseValue(type, content);
   const ttl = answers.ttl ? requireTtl(required(answers, "ttl")) : undefined;
-  const before = await readReplaced(createReader(context, target), value);
+  const planned = await PlannedKeys.read(context, [target]);
+  const before = await readStored(createReader(context, target));
   // Redis does not roll a transaction back: JSON.SET could reject the document after DEL has run.
   if (before && type === "ReJSON-RL" && before.type !== type) throw changedMeanwhile(key);
   const expires = before && (await remainingTtl(createReader(context, target))) !== undefined;
   // Servers with HSCAN NOVALUES include all that have a time to live per field.
-  const mayHaveFieldTtls = before?.type === "hash" && type === "hash" && context.opened.namesOnly;
+  const keptFields =
+    before?.type === "hash" && value.type === "hash" && context.opened.namesOnly
+      ? value.fields.map(([name]) => name)
+      : [];
+  const fieldTtls = await readFieldTtls(createReader(context, target), keptFields);
   const neighbors = before ? undefined : await compareNewKey(context, target, type, typeof ttl === "number");
   return {
     question: before ? text("Replace the value of {0}?", name) : text("Create the key {0}?", name),
     ...(before && { undo: await measureKeys(context, [target], "swapped") }),
-    destroys: withEviction(before?.loss ?? ONLY_ADDS, await mayEvict(context, db, key, content.length)),
+    destroys: before ? await replacementLoss(createReader(context, target), before, value) : ONLY_ADDS,
+    sideLosses: await foreseeEvictionBy(context, target, content.length),
     sideEffects: [
       ...(before && before.type !== type ? [text("Its type changes from {0} to {1}.", before.type, type)] : []),
-      ...(mayHaveFieldTtls ? [text("Fields that have their own time to live lose it.")] : []),
+      ...fieldTtlEffects(fieldTtls),
       ...(neighbors?.sideEffects ?? []),
     ],
     writes: writtenParts(key, value),
@@ -127,14 +135,24 @@ async function writePlan(
     button: before ? text("Replace") : text("Create Key"),
     async run(context, _progress, copy) {
       const reader = createReader(context, target);
-      const saved = copy && (await saveReplaced(context, copy, target, value, ttl));
+      const saved = copy && before && (await saveReplaced(context, copy, target, value, { ttl, fieldTtls }));
       await inTransaction(context, db, key, async () => {
         await saved?.assertUnchanged([target]);
-        if (!isDeepStrictEqual(await readReplaced(reader, value), before)) throw changedMeanwhile(key);
+        const [[verdict], stored] = await Promise.all([
+          planned.compare(context, [target], { known: saved, keepsExpiry: ttl === undefined }),
+          readStored(reader),
+        ]);
+        if (verdict !== (before ? "matches" : "gone") || !isDeepStrictEqual(stored, before))
+          throw changedMeanwhile(key);
         const left = ttl ?? (before && (await remainingTtl(reader))) ?? "none";
         const expiry: readonly Command[] = left === "none" ? [] : [["PEXPIRE", key, `${left}`]];
         const clear: readonly Command[] = before && type !== "string" && type !== "ReJSON-RL" ? [["DEL", key]] : [];
-        return [...clear, ...creation(key, value), ...expiry];
+        return [
+          ...clear,
+          ...creation(key, value),
+          ...expiry,
+          ...restoreFieldTtls(key, await readFieldTtls(reader, keptFields)),
+        ];
       });
       const done = before ? text("Saved {0}.", name) : text("The key {0} was created.", name);
       return { ...keyChanged(context, target, done), reveal: child(database, key) };
@@ -160,21 +178,6 @@ async function compareWithStored(
   return [
     { label: text("Value"), bytes: value.bytes, source: keyValue(target.key), replaces, neighbors: neighbors?.values },
   ];
-}
-
-/** What must still be true when the value is written. The value itself may be too large to compare. */
-interface Replaced extends Stored {
-  readonly loss: Loss;
-  /** the beginning of a string */
-  readonly head: Buffer | undefined;
-}
-
-async function readReplaced(reader: KeyReader, value: Value): Promise<Replaced | undefined> {
-  const stored = await readStored(reader);
-  if (!stored) return undefined;
-  const head =
-    stored.type === "string" ? await reader.ask("GETRANGE", "0", "4095").then(bytesIn, ifUnavailable) : undefined;
-  return { ...stored, head, loss: await replacementLoss(reader, stored, value) };
 }
 
 const ENDLESS = text("It will never expire.");

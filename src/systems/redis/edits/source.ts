@@ -16,7 +16,7 @@ import type { RedisTree } from "../tree/redis-tree";
 import { parseEntry } from "../values/entry-target";
 import { noteReplyRoom } from "../values/reply-room";
 import type { RedisEditKind } from "./context";
-import { deletion, deletionByPattern } from "./delete";
+import { buildDeletion, deletionByPattern } from "./delete";
 import { entryAddition } from "./entry/add";
 import { entryChange, saveEntryPlan } from "./entry/change";
 import { entryDeletion } from "./entry/delete";
@@ -28,7 +28,7 @@ import { publishing } from "./publish";
 import { renaming } from "./rename";
 import { savePlan } from "./save";
 import { keySetting, valueReplacement } from "./set-key";
-import { ttlChange } from "./set-ttl";
+import { buildTtlChange } from "./set-ttl";
 import { draftUndo } from "./undo/draft-undo";
 import { queueOnly } from "./undo/permissions";
 
@@ -37,8 +37,8 @@ export const KINDS: Readonly<Record<string, RedisEditKind>> = {
   editKey: valueReplacement,
   replaceValue: valueReplacement,
   rename: renaming,
-  setTtl: ttlChange,
-  delete: deletion,
+  setTtl: buildTtlChange(),
+  delete: buildDeletion(),
   deletePattern: deletionByPattern,
   addEntry: entryAddition,
   changeEntry: entryChange,
@@ -99,7 +99,7 @@ function buildOptions(
     decoder,
     edits: EDITS_OF_REDIS,
     kinds: KINDS,
-    async withContext({ step }, signal, run) {
+    async withContext({ step, accepted }, signal, run) {
       const readNames = (db: number) => tree.knownNames(db, {}, signal);
       // The default user is rarely restricted, and the question takes a connection of its own.
       const rehearse: RedisEditContext["rehearse"] =
@@ -109,7 +109,15 @@ function buildOptions(
           : undefined;
       const runWith = (opened: Opened) => {
         if (opened.freshInfo?.has("maxmemory")) noteReplyRoom(opened.node, opened.freshInfo);
-        return run({ opened, mayTouch: tree.mayTouch, delimiter: tree.delimiter(), readNames, rehearse, signal });
+        return run({
+          opened,
+          mayTouch: tree.mayTouch,
+          delimiter: tree.delimiter(),
+          readNames,
+          rehearse,
+          accepted,
+          signal,
+        });
       };
       const permits = () => (access === "edit" ? createPermit() : allowLooking);
       try {

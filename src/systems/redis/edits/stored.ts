@@ -1,9 +1,6 @@
 import { plural, size, type Text, text, verbatim } from "../../../core/text";
 import { gone } from "../../kit/keys/edited-key";
-import { isNearLimit } from "../../kit/overwrite";
-import { ask } from "../client/deployment";
-import { ifUnavailable, infoIn, numberIn, textIn } from "../client/replies";
-import type { RedisEditContext } from "../keys/edit-context";
+import { ifUnavailable, numberIn, textIn } from "../client/replies";
 import type { KeyReader } from "../values/key-reader";
 import { TYPES } from "../values/types";
 
@@ -34,18 +31,6 @@ export function storedText({ type, length }: Stored): Text {
   if (type === "hash") return plural(length, "hash with 1 field", "hash with {0} fields");
   if (type === "list") return plural(length, "list with 1 element", "list with {0} elements");
   return plural(length, "{1} with 1 member", "{1} with {0} members", verbatim(type));
-}
-
-/** Whether the server that has the key is known to evict others if it gets this many bytes more. */
-export async function mayEvict(
-  { opened, signal }: RedisEditContext,
-  db: number,
-  key: Buffer,
-  bytes: number,
-): Promise<boolean> {
-  const info = await ask(opened.deployment, db, key, ["INFO", "memory"], signal).then(infoIn, ifUnavailable);
-  if (!info || info.get("maxmemory_policy") === "noeviction") return false;
-  return isNearLimit(Number(info.get("used_memory")) + bytes, Number(info.get("maxmemory")));
 }
 
 /** The time to live to restore after a write, in milliseconds; undefined if the key never expires. */

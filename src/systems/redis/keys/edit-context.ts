@@ -1,4 +1,5 @@
 import { type Address, child } from "../../../core/address";
+import type { SideLossKind } from "../../../core/contract/side-loss";
 import { text } from "../../../core/text";
 import { invalid } from "../../kit/edits";
 import type { KeyEditContext } from "../../kit/keys/edited-key";
@@ -12,6 +13,8 @@ export interface RedisEditContext extends KeyEditContext {
   readonly opened: Opened;
   /** see `RedisTree.mayTouch` */
   readonly mayTouch: boolean;
+  /** The side losses that the user has chosen, while an edit is applied. */
+  readonly accepted?: readonly SideLossKind[];
   /** the key names that the tree knows; without any, it scans for a moment */
   readNames(db: number): Promise<KnownNames>;
   /** Returns what the server says to each command, without running any. It is absent for the default user. */

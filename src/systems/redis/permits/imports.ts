@@ -5,7 +5,16 @@ import { countNameWords } from "../commands/table";
 export const TEMPORARY_MARK = ":cluster-observer-import:";
 
 /** Commands that an import or a restore may send for the keys of its plan. Each is atomic. */
-export const KEY_WRITES: ReadonlySet<string> = new Set(["DEL", "EXEC", "MULTI", "PERSIST", "PEXPIRE", "SET", "UNLINK"]);
+export const KEY_WRITES: ReadonlySet<string> = new Set([
+  "DEL",
+  "EXEC",
+  "MULTI",
+  "PERSIST",
+  "PEXPIRE",
+  "SET",
+  "UNLINK",
+  "WATCH",
+]);
 
 /** The commands of a file that are sent as they are, but for a temporary key. */
 export const FILE_WRITES: readonly string[] = Object.values({

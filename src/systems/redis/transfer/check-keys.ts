@@ -4,7 +4,6 @@ import { DigestMap } from "../../kit/transfer/digest-map";
 import { badLine } from "../../kit/transfer/lines";
 import type { RedisEditContext } from "../keys/edit-context";
 import { showName } from "../values/byte-text";
-import { warnOfEviction } from "./eviction";
 import type { KeyLine } from "./key-line";
 import { type KeyAction, KeyPlan } from "./key-plan";
 import { readKeyLines } from "./read-key-lines";
@@ -25,6 +24,8 @@ export interface CheckedKeys extends Pick<KeyRules, "findDatabase"> {
   readonly actions: readonly LineAction[];
   readonly plan: KeyPlan;
   readonly warnings: readonly Text[];
+  /** About the size of what is written. */
+  readonly bytes: number;
   readonly hasTtls: boolean;
 }
 
@@ -34,7 +35,7 @@ export async function checkKeys(
   input: ImportInput,
   { findDatabase, decide }: KeyRules,
 ): Promise<CheckedKeys> {
-  const { opened, signal } = context;
+  const { signal } = context;
   const [lineNumbers, plan, needs] = [new DigestMap(), new KeyPlan(), new FeatureNeeds()];
   const actions: LineAction[] = [];
   let action: LineAction;
@@ -64,16 +65,14 @@ export async function checkKeys(
   try {
     for await (const lines of readKeyLines(input, signal)) {
       await deciding;
-      deciding = decide(lines.filter(({ isFirst }) => isFirst)).then((decided) => record(lines, decided));
+      deciding = decide(lines.filter(({ isFirst }) => isFirst))
+        .then((decided) => record(lines, decided))
+        .then(() => plan.readReplaced(context));
       deciding.catch(() => {});
     }
   } finally {
     await deciding;
   }
-  const warnings = [
-    ...warnOfTimeSeries(needs.timeSeries),
-    ...(await needs.check(context, input)),
-    ...(await warnOfEviction(opened, plan.written, needs.bytes, signal)),
-  ];
-  return { input, findDatabase, actions, plan, warnings, hasTtls: needs.hasTtls };
+  const warnings = [...warnOfTimeSeries(needs.timeSeries), ...(await needs.check(context, input))];
+  return { input, findDatabase, actions, plan, warnings, bytes: needs.bytes, hasTtls: needs.hasTtls };
 }

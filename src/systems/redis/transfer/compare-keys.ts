@@ -1,8 +1,13 @@
 import { child } from "../../../core/address";
 import type { RestoreInput } from "../../../core/contract/restore";
-import { Differences, type RestoreAction, type RestoreGroup } from "../../../core/edits/restore-groups";
+import {
+  Differences,
+  type DifferingItem,
+  type RestoreAction,
+  type RestoreGroup,
+} from "../../../core/edits/restore-groups";
 import { isIdentifier } from "../../../core/names/name-patterns";
-import { type Text, text } from "../../../core/text";
+import { text } from "../../../core/text";
 import { NumberList } from "../../kit/transfer/number-list";
 import type { RedisEditContext } from "../keys/edit-context";
 import { showName } from "../values/byte-text";
@@ -10,6 +15,7 @@ import { fromLatin1 } from "../values/entries";
 import { findExisting } from "./existing-keys";
 import type { KeyLine } from "./key-line";
 import { type KeyState, type SavedState, SavedStates, TTL_TOLERANCE_MS, visitKeyStates } from "./key-states";
+import { PlannedKeys } from "./planned-keys";
 import { readKeyLines } from "./read-key-lines";
 import { FeatureNeeds, isTimeSeries } from "./target-features";
 
@@ -41,6 +47,8 @@ export interface KeyComparison {
   /** For the saved keys, and for the current ones. */
   readonly actions: KeyActions;
   readonly deletions: KeyActions;
+  /** The current keys that are replaced or deleted. */
+  readonly planned: PlannedKeys;
   readonly needs: FeatureNeeds;
   readonly databases: ReadonlySet<number>;
   /** The number of keys that would be deleted if the checkpoint were complete. */
@@ -56,14 +64,15 @@ export async function compareKeys(context: RedisEditContext, input: RestoreInput
   const comparer = new KeyComparer(context, input);
   await comparer.compareCurrent();
   await comparer.findMissing();
-  const { differences, actions, deletions, needs, databases, kept, deletedSeries, deletedBytes } = comparer;
-  return { differences, actions, deletions, needs, databases, kept, deletedSeries, deletedBytes };
+  const { differences, actions, deletions, planned, needs, databases, kept, deletedSeries, deletedBytes } = comparer;
+  return { differences, actions, deletions, planned, needs, databases, kept, deletedSeries, deletedBytes };
 }
 
 class KeyComparer {
   readonly differences = new Differences();
   readonly actions = new KeyActions();
   readonly deletions = new KeyActions();
+  readonly planned = new PlannedKeys();
   readonly needs = new FeatureNeeds();
   readonly databases = new Set<number>();
   kept = 0;
@@ -89,9 +98,13 @@ class KeyComparer {
       if (!this.mayHaveExpired(state.ttlMs ?? findShortest(state.fieldTtls))) actions.set(state.index, "add");
     });
     await visitKeyStates(input.current, this.context.signal, (state) => {
-      const old = saved.find(state.line.key, this.findDatabase(state.line));
-      if (old) actions.set(old.index, this.decideOnBoth(old, state));
-      else if (this.decideOnNew(state.line)) deletions.set(state.index, "delete");
+      const db = this.findDatabase(state.line);
+      const old = saved.find(state.line.key, db);
+      const action = old ? this.decideOnBoth(old, state) : this.decideOnNew(state) ? "delete" : undefined;
+      if (old) actions.set(old.index, action);
+      else if (action) deletions.set(state.index, action);
+      if (action === "replace" || action === "delete")
+        this.planned.addState(db, state.line.key, state, input.current.summary?.exportedAt ?? 0);
     });
     saved.release();
   }
@@ -107,7 +120,9 @@ class KeyComparer {
       const unreadable = input.current.summary?.complete ? undefined : await this.selectExisting(missing);
       for (const one of missing) {
         const isUnreadable = unreadable?.has(one.line);
-        const isIncluded = isUnreadable ? this.note(one.line, "keep", UNREADABLE) : this.note(one.line, "add");
+        const isIncluded = isUnreadable
+          ? this.note(one.line, "keep", { detail: UNREADABLE })
+          : this.note(one.line, "add");
         if (isUnreadable || !isIncluded) actions.set(one.index, undefined);
       }
       for (const one of numbered) if ((actions.at(one.index) ?? "expire") !== "expire") needs.add(one.line);
@@ -115,12 +130,12 @@ class KeyComparer {
   }
 
   /** Returns whether the key is to be deleted. */
-  private decideOnNew(line: KeyLine): boolean {
+  private decideOnNew({ line, digest }: KeyState): boolean {
     if (!this.input.saved.summary?.complete) {
-      if (this.note(line, "keep", MAY_BE_NEW)) this.kept++;
+      if (this.note(line, "keep", { detail: MAY_BE_NEW })) this.kept++;
       return false;
     }
-    if (!this.note(line, "delete")) return false;
+    if (!this.note(line, "delete", { version: digest })) return false;
     if (isTimeSeries(line)) this.deletedSeries++;
     this.deletedBytes += line.bytes.length;
     return true;
@@ -131,7 +146,8 @@ class KeyComparer {
     // A module may write the same value in another order once it has loaded it.
     const isOpaque =
       this.maxAge !== undefined && (line.type === "dump" || this.mayHaveExpired(findShortest(old.fieldTtls)));
-    if (!isOpaque && old.digest !== now.digest) return this.note(line, "replace") ? "replace" : undefined;
+    if (!isOpaque && old.digest !== now.digest)
+      return this.note(line, "replace", { version: now.digest }) ? "replace" : undefined;
     // One command sets the TTL of a key. Those of its fields are set by writing it again.
     const hasOtherFields = !isOpaque && old.fieldTtls?.some((ttl, at) => !this.isSameTtl(ttl, now.fieldTtls?.[at]));
     if (!hasOtherFields && this.isSameTtl(old.ttlMs, now.ttlMs)) return undefined;
@@ -162,9 +178,9 @@ class KeyComparer {
   }
 
   /** Returns false if the key's group is left out. */
-  private note(line: KeyLine, action: RestoreAction, detail?: Text): boolean {
+  private note(line: KeyLine, action: RestoreAction, facts?: Omit<DifferingItem, "name">): boolean {
     const db = this.findDatabase(line);
-    const describe = () => ({ name: showName(line.key) || '""', detail });
+    const describe = () => ({ name: showName(line.key) || '""', ...facts });
     const isIncluded = this.differences.add(this.findGroup(db, line.key), action, "keys", describe);
     if (isIncluded && action !== "keep") this.databases.add(db);
     return isIncluded;

@@ -41,6 +41,7 @@ export async function draftImport(
   const ttlRule = ttlsFrom ? text("Keys expire when their originals do.") : text("TTLs count from the import.");
   return toImportDraft(context, target, {
     plan: keys.plan,
+    bytes: keys.bytes,
     warnings: keys.warnings,
     notes: keys.hasTtls ? [ttlRule] : [],
     isCopy: options.copiedFrom !== undefined,

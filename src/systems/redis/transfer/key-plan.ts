@@ -2,7 +2,11 @@ import type { EditPlan } from "../../../core/contract/edit";
 import { knownLoss, NO_LOSS } from "../../../core/edits/edit-plan";
 import { noUndo } from "../../../core/edits/undo";
 import { plural, text } from "../../../core/text";
+import type { RedisEditContext } from "../keys/edit-context";
+import type { NamedKey } from "../keys/target";
 import { showName } from "../values/byte-text";
+import { fromLatin1 } from "../values/entries";
+import { PlannedKeys } from "./planned-keys";
 
 export type KeyAction = "add" | "replace" | "skip";
 
@@ -14,6 +18,9 @@ const SIGNS: Readonly<Record<KeyAction, string>> = { replace: "~", add: "+", ski
 export class KeyPlan {
   readonly counts: Record<KeyAction, number> = { add: 0, replace: 0, skip: 0 };
   readonly databases = new Set<number>();
+  /** The keys that are replaced, as far as `readReplaced` has read them. */
+  readonly replaced = new PlannedKeys();
+  private readonly unread: NamedKey[] = [];
   private readonly names: Record<KeyAction, string[]> = { add: [], replace: [], skip: [] };
 
   get written(): number {
@@ -27,7 +34,13 @@ export class KeyPlan {
   /** @param key one character for each byte */
   add(action: KeyAction, db: number, key: string): void {
     this.databases.add(db);
+    if (action === "replace") this.unread.push({ db, key: fromLatin1(key) });
     if (this.counts[action]++ < MAX_LISTED) this.names[action].push(`${db}/${showName(key)}`);
+  }
+
+  /** Reads the keys to replace that were added since the last call. */
+  readReplaced(context: RedisEditContext): Promise<void> {
+    return this.replaced.readMore(context, this.unread.splice(0));
   }
 
   describe(): Pick<EditPlan, "undo" | "destroys" | "warnings" | "detail" | "review" | "skipsExisting"> {

@@ -7,6 +7,7 @@ import type { Deployment } from "../client/deployment";
 import type { TextCommand } from "../client/mixed-pipeline";
 import { isCommandRefused, isKeyDenied, isLost } from "../client/refusals";
 import { serverMessage } from "../client/replies";
+import type { CheckedWrite, CheckedWrites, WriteResult } from "./checked-writes";
 import { sendPipeline } from "./pipeline";
 import type { Replacement } from "./replacement";
 import { createTemporaryNames } from "./temporary-names";
@@ -47,7 +48,7 @@ interface Queue {
 
 /**
  * Writes whole keys in pipelines. A key changes in one step, by SET or by RENAME once all of its parts are confirmed, so
- * that it always has either its old or its new value.
+ * that it always has either its old or its new value. What destroys a key follows its pipeline, through `CheckedWrites`.
  */
 export class KeyWriter {
   readonly report = new WriteReport();
@@ -59,34 +60,41 @@ export class KeyWriter {
   /** A file of commands can keep too many drafts open to filter them after each pipeline. */
   private compactAt = 0;
   private queues = new Map<number, Queue>();
+  private checked: CheckedWrite[] = [];
   private underWay: Promise<void> | undefined;
   private mayPersist = false;
 
   constructor(
     private readonly deployment: Deployment,
+    private readonly checker: CheckedWrites,
     private readonly replacement: Replacement = "rename",
   ) {
     this.toTemporary = createTemporaryNames(deployment.mode === "cluster");
   }
 
   set(write: KeyWrite, value: string): void {
-    const command: [string, ...string[]] = ["SET", write.key, value];
-    if (!write.replaces) command.push("NX");
-    if (write.expiresAt !== undefined) command.push("PX", formatTimeLeft(write.expiresAt));
-    this.queue(write.db, command, (response) => this.settle(write, response, response === null));
+    const { db, key, replaces, expiresAt } = write;
+    const build = (...options: readonly string[]): TextCommand =>
+      expiresAt === undefined
+        ? ["SET", key, value, ...options]
+        : ["SET", key, value, ...options, "PX", formatTimeLeft(expiresAt)];
+    if (replaces)
+      this.checked.push({ db, key, build: () => [build()], take: (result) => this.settleChecked(write, result) });
+    else this.queue(db, build("NX"), (response) => this.settle(write, response, response === null));
   }
 
   remove(db: number, key: string): void {
-    this.unlink(db, key, (response) => {
-      if (isFailure(response)) this.fail(key, response, isOutcomeUnknown(response));
+    this.queueRemoval(db, key, (result) => {
+      if (isFailure(result)) this.fail(key, result, isOutcomeUnknown(result));
+      else if (result === "differs") this.report.leave(key);
       else this.report.deleted++;
     });
   }
 
-  /** Deletes a key that is about to be replaced. If that is refused, the replacement reports why. */
+  /** Deletes a key that is about to be replaced. If that is refused or the key has changed, the replacement reports it. */
   clear(db: number, key: string): void {
-    this.unlink(db, key, (response) => {
-      if (!isFailure(response) || isOutcomeUnknown(response)) this.report.cleared++;
+    this.queueRemoval(db, key, (result) => {
+      if (result === "written" || isOutcomeUnknown(result)) this.report.cleared++;
     });
   }
 
@@ -132,10 +140,14 @@ export class KeyWriter {
       this.queueStep(draft, ["PTTL", draft.name], (ttl) => Number(ttl) < 0 && this.abandon(draft, vanished()));
   }
 
-  /** Sends what is queued, and returns while the server works on it. Rejects if further writes would fail. */
-  async flush(): Promise<void> {
+  /**
+   * Sends what is queued, and returns while the server works on it. Rejects if further writes would fail.
+   * @param check runs when the earlier writes are done, and rejects to prevent these
+   */
+  async flush(check?: () => Promise<void>): Promise<void> {
     await this.underWay;
     if (this.report.stoppedBy) throw this.report.stoppedBy;
+    await check?.();
     this.underWay = this.send();
     this.underWay.catch(() => {});
     await setImmediate();
@@ -143,27 +155,30 @@ export class KeyWriter {
 
   async finish(): Promise<void> {
     do await this.flush().then(() => this.underWay);
-    while (this.queues.size > 0);
+    while (this.queues.size + this.checked.length > 0);
   }
 
   /** Drops what has not been sent, and removes the temporary keys. */
   async close(): Promise<void> {
     await this.underWay;
     this.queues.clear();
+    this.checked = [];
     for (const draft of this.drafts) if (!draft.isGone) this.discard(draft);
     while (this.queues.size > 0) await this.send();
     this.report.hasLeftovers = this.drafts.some(({ isGone }) => !isGone);
   }
 
   private async send(): Promise<void> {
-    const { queues, deployment, signal } = this;
+    const { queues, checked, deployment, signal } = this;
     this.queues = new Map();
+    this.checked = [];
     for (const [db, { commands, takers }] of queues) {
       const responses = await sendPipeline(deployment, db, commands, signal).catch(orFailure(signal));
       for (let at = 0; at < takers.length; at++) takers[at]?.(isFailure(responses) ? responses : responses[at]);
       // Otherwise they outlive the collections of young objects, which costs 100 MB.
       for (const list of [commands, takers]) list.length = 0;
     }
+    if (!this.report.stoppedBy) await this.checker.send(checked);
     if (this.drafts.length < this.compactAt) return;
     this.drafts = this.drafts.filter(({ isGone }) => !isGone);
     this.compactAt = 1.1 * this.drafts.length;
@@ -186,40 +201,46 @@ export class KeyWriter {
     this.queue(draft.write.db, command, confirm);
   }
 
+  private queueRemoval(db: number, key: string, take: CheckedWrite["take"]): void {
+    this.checked.push({ db, key, build: () => [["UNLINK", key]], take });
+  }
+
   private rename(draft: KeyDraft): void {
     const { name, write } = draft;
     const { db, key, replaces, expiresAt } = write;
-    const isTransaction = replaces && this.replacement === "transaction";
     let refusal: Failure | undefined;
-    const expiry: TextCommand =
+    const buildExpiry = (): TextCommand =>
       expiresAt === undefined ? ["PERSIST", name] : ["PEXPIRE", name, formatTimeLeft(expiresAt)];
-    this.queue(db, expiry, (response) => {
+    const take = (result: WriteResult): void => {
+      if (result === "written") draft.isGone = true;
+      else this.discard(draft);
+      if (result === "written" && refusal) this.fail(key, refusal, true);
+      else this.settleChecked(write, result);
+      this.report.mayHaveSpoiltIndex ||= replaces && result === "written" && this.replacement === "unsafeRename";
+    };
+    if (replaces) {
+      // Outside a transaction, the deletion would stay if the rest fails.
+      const build = (isAtomic: boolean): readonly TextCommand[] => [
+        buildExpiry(),
+        ...(isAtomic && this.replacement === "transaction" ? [["DEL", key] as const] : []),
+        ["RENAME", name, key],
+      ];
+      this.checked.push({ db, key, staged: name, build, take });
+      return;
+    }
+    this.queue(db, buildExpiry(), (response) => {
       if (isFailure(response)) refusal = response;
     });
-    const take: Take = (response) => {
-      const isTaken = !replaces && !isFailure(response) && Number(response) === 0;
-      if (isTaken || isFailure(response)) this.discard(draft);
-      else draft.isGone = true;
-      if (isFailure(response) && /no such key/i.test(serverMessage(response))) {
-        if (expiresAt !== undefined && expiresAt <= Date.now()) this.report.expired++;
-        else this.fail(key, vanished(), isTransaction);
-      } else if (refusal && !isFailure(response) && !isTaken) this.fail(key, refusal, true);
-      else this.settle(write, response, isTaken);
-      this.report.mayHaveSpoiltIndex ||= replaces && !isFailure(response) && this.replacement === "unsafeRename";
-    };
-    const command: TextCommand = [replaces ? "RENAME" : "RENAMENX", name, key];
-    if (isTransaction) this.queueTransaction(db, [["DEL", key], command], take);
-    else this.queue(db, command, take);
+    this.queue(db, ["RENAMENX", name, key], (response) => take(parseRenaming(response)));
   }
 
-  /** @param take gets the response to the last command, or else the reason why none was run */
-  private queueTransaction(db: number, commands: readonly TextCommand[], take: Take): void {
-    let refusal: Failure | undefined;
-    for (const command of [["MULTI"] as const, ...commands])
-      this.queue(db, command, (response) => {
-        if (isFailure(response)) refusal ??= response;
-      });
-    this.queue(db, ["EXEC"], (response) => take(Array.isArray(response) ? response.at(-1) : (refusal ?? response)));
+  /** A key that differs from the plan is one that has appeared, unless it was to be replaced. */
+  private settleChecked(write: KeyWrite, result: WriteResult): void {
+    const { key, replaces, expiresAt } = write;
+    if (result === "differs" && replaces) this.report.leave(key);
+    else if (result !== "vanished") this.settle(write, result, result === "differs");
+    else if (expiresAt !== undefined && expiresAt <= Date.now()) this.report.expired++;
+    else this.fail(key, vanished());
   }
 
   private settle({ key, replaces, onWritten }: KeyWrite, response: unknown, isTaken: boolean): void {
@@ -255,6 +276,11 @@ export class KeyWriter {
     this.report.fail(key, failure, isUnconfirmed);
     if (endsAll(failure) || isLost(failure) || this.report.isHopeless) this.report.stoppedBy ??= failure;
   }
+}
+
+function parseRenaming(response: unknown): WriteResult {
+  if (isFailure(response)) return /no such key/i.test(serverMessage(response)) ? "vanished" : response;
+  return Number(response) === 0 ? "differs" : "written";
 }
 
 const createQueue = () => ({ commands: [], takers: [] });

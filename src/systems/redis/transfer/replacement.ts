@@ -1,6 +1,8 @@
 import { isFailure, orFailure } from "../../../core/failure";
 import type { Opened } from "../client/connect";
+import { isCommandRefused } from "../client/refusals";
 import { textIn } from "../client/replies";
+import { TEMPORARY_MARK } from "../permits/imports";
 import { sendPipeline } from "./pipeline";
 
 /**
@@ -16,7 +18,8 @@ export async function chooseReplacement({ node, home, deployment }: Opened, sign
   if (isKnown && !/^module:name=(?:search|searchlight|ft),/im.test(textIn(modules))) return "rename";
   // A proxy has no INFO, and hangs up on MULTI.
   if (!isKnown && modules.code !== "denied") return "rename";
-  // If MULTI were refused later, DEL would run by itself.
+  const [watching] = await sendPipeline(deployment, home, [["WATCH", TEMPORARY_MARK]], signal);
   const responses = await sendPipeline(deployment, home, [["MULTI"], ["EXEC"]], signal);
-  return !responses.some(isFailure) ? "transaction" : isKnown ? "unsafeRename" : "rename";
+  const isRefused = responses.some(isFailure) || (isFailure(watching) && isCommandRefused(watching));
+  return !isRefused ? "transaction" : isKnown ? "unsafeRename" : "rename";
 }

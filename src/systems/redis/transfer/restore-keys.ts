@@ -32,16 +32,13 @@ export async function draftRestore(
   const comparison = await compareKeys(context, input);
   const { differences, needs, kept, databases, deletedSeries, deletedBytes } = comparison;
   const total = differences.count("delete", "replace", "add", "expire");
-  const eviction = await foreseeEviction(
-    opened,
-    differences.count("replace", "add"),
-    needs.bytes - deletedBytes,
-    signal,
-  );
+  const needed = { keys: differences.count("replace", "add"), bytes: needs.bytes - deletedBytes };
+  const room = await foreseeEviction(opened, needed, signal);
   return {
     differences,
+    sideLosses: room.sideLosses,
     warnings: [
-      ...toWarnings("loss", [...warnOfTimeSeries(needs.timeSeries + deletedSeries), ...eviction.losses]),
+      ...toWarnings("loss", warnOfTimeSeries(needs.timeSeries + deletedSeries)),
       ...toWarnings("warning", [
         kept > 0 &&
           plural(
@@ -49,8 +46,8 @@ export async function draftRestore(
             "1 key that may be new is kept, since the checkpoint has a gap.",
             "{0} keys that may be new are kept, since the checkpoint has a gap.",
           ),
-        ...eviction.others,
-        eviction.losses.length + eviction.others.length > 0 &&
+        ...room.warnings,
+        room.sideLosses.length + room.warnings.length > 0 &&
           differences.count("replace") > 0 &&
           text("If there is no room for both values, the keys to replace are deleted first."),
       ]),
@@ -65,7 +62,7 @@ export async function draftRestore(
         .flatMap((place) => [...databases].map((db) => child({ ...place, path: [] }, `${db}`)));
       const feed = (writer: KeyWriter, flush: () => Promise<void>) =>
         writeKeys(applying, input, comparison, writer, flush);
-      return runWrites(applying, { total, changed, feed }, progress);
+      return runWrites(applying, { total, changed, planned: comparison.planned, feed }, progress);
     },
   };
 }

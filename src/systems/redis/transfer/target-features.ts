@@ -43,6 +43,11 @@ export const warnOfTimeSeries = (keys: number): readonly Text[] =>
         ),
       ];
 
+/** Beyond about so many strings, these types allocate each by itself, which takes far more memory than a short one has bytes. */
+const UNPACKED_TYPES: ReadonlySet<string> = new Set(["hash", "set", "zset"]);
+const MAX_PACKED_STRINGS = 128;
+const STRING_OVERHEAD = 24;
+
 /** Collects what the lines to be written need from the server. */
 export class FeatureNeeds {
   bytes = 0;
@@ -56,6 +61,8 @@ export class FeatureNeeds {
 
   add(line: KeyLine): void {
     this.bytes += line.bytes.length;
+    if (UNPACKED_TYPES.has(line.type) && line.items.length > MAX_PACKED_STRINGS)
+      this.bytes += line.items.length * STRING_OVERHEAD;
     this.hasTtls ||= line.ttlMs !== undefined || line.fieldTtls !== undefined;
     this.fieldTtls += line.fieldTtls?.size ?? 0;
     if (line.type === "json") this.json ??= line;

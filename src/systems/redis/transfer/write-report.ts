@@ -2,6 +2,7 @@ import { getOrCreate } from "../../../core/collections/group-by";
 import type { EditOutcome } from "../../../core/contract/edit";
 import { Failure, formatReason } from "../../../core/failure";
 import { plural, type Text, text } from "../../../core/text";
+import { listFirstNames } from "../../../core/wording/abbreviate-names";
 import { isKeyDenied } from "../client/refusals";
 import { serverMessage } from "../client/replies";
 import { TEMPORARY_MARK } from "../permits/imports";
@@ -9,6 +10,8 @@ import { showName } from "../values/byte-text";
 
 /** The number of failed keys after which no more are tried. */
 const MAX_FAILED = 10_000;
+
+const MAX_NAMED_KEYS = 20;
 
 interface FailedKeys {
   readonly first: string;
@@ -34,10 +37,22 @@ export class WriteReport {
   /** The failure, already counted, after which nothing more is written. */
   stoppedBy: Failure | undefined;
   private failed = 0;
+  /** The keys that another client has changed since the plan, and the first of their names. */
+  private differing = 0;
+  private readonly differingNames: string[] = [];
   private readonly failures = new Map<string, FailedKeys>();
 
   get settled(): number {
-    return this.added + this.replaced + this.deleted + this.rewound + this.skipped + this.expired + this.failed;
+    return (
+      this.added +
+      this.replaced +
+      this.deleted +
+      this.rewound +
+      this.skipped +
+      this.expired +
+      this.failed +
+      this.differing
+    );
   }
 
   /** Whether any key has been changed, or may have been. */
@@ -48,6 +63,10 @@ export class WriteReport {
 
   get isHopeless(): boolean {
     return this.failed >= MAX_FAILED;
+  }
+
+  leave(key: string): void {
+    if (this.differing++ < MAX_NAMED_KEYS) this.differingNames.push(showName(key));
   }
 
   fail(key: string, failure: Failure, isUnconfirmed: boolean): void {
@@ -75,6 +94,13 @@ export class WriteReport {
         plural(expired, "1 key expired before it was written.", "{0} keys expired before they were written."),
     ];
     const left = [
+      this.differing > 0 &&
+        plural(
+          this.differing,
+          "1 key was left alone, since another client has written there after the plan: {1}.",
+          "{0} keys were left alone, since another client has written there after the plan: {1}.",
+          listFirstNames(this.differingNames, this.differing),
+        ),
       rest > 0 && plural(rest, "1 key was not reached.", "{0} keys were not reached."),
       (rest > 0 || [...this.failures.values()].some(({ failure }) => !isForeignDump(failure))) && (advice ?? false),
       cleared > replaced &&
@@ -84,7 +110,9 @@ export class WriteReport {
           "{0} keys are missing: they were deleted to make room for their saved values.",
         ),
       this.mayHaveSpoiltIndex &&
-        text("Search indexes may still list the old values, since your user may not run MULTI. Create them again."),
+        text(
+          "Search indexes may still list the old values, since your user may not run WATCH and MULTI. Create them again.",
+        ),
       this.hasLeftovers &&
         text("Temporary keys that match {0} may remain. Delete any that outlast an hour.", `*${TEMPORARY_MARK}*`),
     ];

@@ -67,3 +67,15 @@ export async function readContent(
     }
   }
 }
+
+/** Like `readContent`, but it also reads a field that is too long for a page. */
+export async function readWholeContent(
+  reader: KeyReader,
+  type: CollectionType,
+  name: Buffer,
+): Promise<Buffer | undefined> {
+  const content = await readContent(reader, type, name);
+  if (typeof content !== "number") return content;
+  const [whole = null] = arrayIn(await reader.ask("HMGET", name));
+  return whole === null ? undefined : bytesIn(whole);
+}

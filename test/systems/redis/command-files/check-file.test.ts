@@ -8,6 +8,7 @@ import { readCommands } from "../../../../src/systems/redis/command-files/comman
 import { COMMANDS } from "../../../../src/systems/redis/command-files/commands";
 import { type LineSpan, splitLine } from "../../../../src/systems/redis/command-files/split-line";
 import { ADD, writeCommandFile } from "../../../../src/systems/redis/command-files/write-file";
+import type { CheckedWrites } from "../../../../src/systems/redis/transfer/checked-writes";
 import { KeyWriter } from "../../../../src/systems/redis/transfer/key-writer";
 import { NEVER } from "../../../support/session";
 import { toInput, toResp } from "./inputs";
@@ -127,7 +128,7 @@ describe("a file of Redis commands", () => {
     const input = toInput("RPUSH a 1\nRPUSH b 2\nRPUSH c 3\nRPUSH b 4\nRPUSH a 5");
     const { keys } = await checkFile(input, 0, NEVER);
     const calls: string[] = [];
-    const writer = new KeyWriter({ mode: "standalone" } as Deployment);
+    const writer = new KeyWriter({ mode: "standalone" } as Deployment, {} as CheckedWrites);
     writer.build = ({ write }, command) => void calls.push(write.key + command[2]);
     writer.commit = ({ write }) => void calls.push(`${write.key}!`);
     await writeCommandFile(

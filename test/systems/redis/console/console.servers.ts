@@ -211,6 +211,22 @@ describe("the Redis console", () => {
     assert.deepEqual(await client.keys("*"), ["h"]);
   });
 
+  it("sends nothing if a key to delete changes during the confirmation, unless the user insists", async () => {
+    await client.set("stock", "9");
+    const edit = await plan(session, "DEL stock");
+    await client.decr("stock");
+    await assert.rejects(
+      edit.apply(() => {}, NEVER),
+      /Another client has written stock/,
+    );
+    assert.equal(await client.get("stock"), "8");
+    const again = await plan(session, "DEL stock");
+    assert.equal(say(again.button), "Run Anyway");
+    await client.decr("stock");
+    await again.apply(() => {}, NEVER);
+    assert.equal(await client.exists("stock"), 0);
+  });
+
   it("keeps binary arguments and 64-bit integers, and decodes what it pops", async () => {
     await client.rpush("l", gzipSync('{"id":7}'));
     const edit = await plan(session, String.raw`INCRBY n 9007199254740993; SET "\xff" "é\x00"; LPOP l`);

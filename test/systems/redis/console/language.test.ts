@@ -157,9 +157,14 @@ describe("a line of the Redis console", () => {
   });
 
   // None of the test servers has the JSON module, so these responses are those of its manual.
-  it("is a loss if it empties a JSON document that is an array", async () => {
-    const batch: KeyAccess["batch"] = async (_db, commands) =>
-      commands.map(({ command: [name] }) => (name === "TYPE" ? Buffer.from("ReJSON-RL") : "3"));
+  it("is a loss if it empties a JSON document, or destroys a part that exists", async () => {
+    const respond = ([name, , path]: readonly unknown[]) => {
+      if (name === "TYPE") return Buffer.from("ReJSON-RL");
+      if (name === "JSON.OBJKEYS") return [[Buffer.from("a")]];
+      if (name === "JSON.TYPE") return `${path}` === "$.a" ? [Buffer.from("array")] : [];
+      return "3";
+    };
+    const batch: KeyAccess["batch"] = async (_db, commands) => commands.map(({ command }) => respond(command));
     const isLoss = async (line: string) => {
       const parsed = parseLine(line);
       assert.ok(parsed.kind === "write");
@@ -167,7 +172,11 @@ describe("a line of the Redis console", () => {
     };
     for (const line of ["JSON.ARRTRIM k $ 1 0", "JSON.ARRTRIM k . 3 9", "JSON.DEL k", "JSON.MERGE k $ null"])
       assert.equal(await isLoss(line), true, line);
-    for (const line of ["JSON.ARRTRIM k $ 0 1", "JSON.ARRTRIM k $.a 1 0", "JSON.ARRPOP k", "JSON.SET k $ 1 NX"])
+    for (const line of ["JSON.SET k $.a 1", "JSON.DEL k $.a", "JSON.ARRTRIM k $.a 1 0", `JSON.MERGE k $ '{"a":1}'`])
+      assert.equal(await isLoss(line), true, line);
+    for (const line of ["JSON.SET k $.b 1", "JSON.SET k $.a 1 NX", `JSON.MERGE k $ '{"b":1}'`])
+      assert.equal(await isLoss(line), false, line);
+    for (const line of ["JSON.ARRTRIM k $ 0 1", "JSON.ARRPOP k", "JSON.SET k $ 1 NX"])
       assert.equal(await isLoss(line), false, line);
   });
 

@@ -42,6 +42,19 @@ describe("fields of a Valkey 9 that have a time to live of their own", () => {
     return planned(plan);
   };
 
+  it("keep it when the whole value is replaced", async () => {
+    const editor = await Editor.open({ url: server.url });
+    try {
+      const value = Buffer.from('{ "a": "5", "b": "2", "never": "6" }');
+      const plan = await editor.plan("replaceValue", keyAt(0, "h"), { type: "hash", value });
+      await plan.apply(() => {}, NEVER);
+      assert.equal(await client.hget("h", "a"), "5");
+      assert.deepEqual(await lives(), ["lives on", "lives on", -2, -1]);
+    } finally {
+      await editor.close();
+    }
+  });
+
   it("keep it where their value is changed, and where it is not", async () => {
     const editor = await Editor.open({ url: server.url });
     try {

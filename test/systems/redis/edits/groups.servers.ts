@@ -84,7 +84,10 @@ describe("the edits of stream groups and channels", () => {
     assert.match(planned(plan), /not get these 2 entries again.*Entries 1-0, 3-0, pending at ann/s);
     await read("bob", 1);
     await call("XACK", "1-0");
-    assert.equal(told(await plan.apply(() => {}, NEVER)), "Acknowledged 1 entry.\n1 entry was no longer pending.");
+    assert.equal(
+      told(await plan.apply(() => {}, NEVER)),
+      "Acknowledged 1 entry.\n1 entry was no longer pending at the same consumer: 1-0.",
+    );
     assert.deepEqual([await listPending(), await client.xlen("jobs/é")], [["6-0 bob 1"], 8]);
   });
 

@@ -97,7 +97,7 @@ describe("changing the keys of a real Redis", () => {
     const both = [keyAt(DB, "one"), keyAt(DB, "two"), keyAt(DB, "gone")];
     const plan = await editor.plan("setTtl", both, { ttl: "none" });
     assert.equal(plan.review?.text, "one\ntwo\ngone");
-    assert.match(told(await plan.apply(() => {}, NEVER)), /2 keys no longer expire\.\nThe key gone no longer exists/);
+    assert.match(told(await plan.apply(() => {}, NEVER)), /2 keys no longer expire\.\n1 key was already gone/);
     assert.equal(await client.pttl("one"), -1);
     for (const ttl of ["0", "-5", "soon", "9999999999999d"])
       await assert.rejects(editor.plan("setTtl", both, { ttl }), { code: "invalid" }, ttl);
@@ -170,7 +170,7 @@ describe("changing the keys of a real Redis", () => {
     const outcome = await plan.apply(() => stop.abort(), stop.signal);
     const left = await client.dbsize();
     assert.ok(left > 0 && left < 1_500, `${left}`);
-    assert.match(told(outcome), /of 1,500 keys were deleted\.[\s\S]*of 1,500 keys were not deleted\./);
+    assert.match(told(outcome), /of 1,500 keys were deleted\.[\s\S]*Did not change [\d,]+ of 1,500 keys\./);
   });
 
   it("is refused in a profile that observes, before anything is sent", async () => {

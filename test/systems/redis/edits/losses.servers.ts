@@ -3,11 +3,13 @@
 import assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";
 import type { Redis } from "ioredis";
+import { child } from "../../../../src/core/address";
+import { listKinds } from "../../../../src/core/edits/side-losses";
 import { english, fill, renderAll } from "../../../../src/core/text";
 import { formatValue, isFullyFormatted, unformatValue } from "../../../../src/observer/decoding/formatted-value";
 import { CutProxy } from "../../../support/cut-proxy";
 import { assertDeletionReport } from "../../../support/deletion-report";
-import { NEVER, readForEditor, using } from "../../../support/session";
+import { NEVER, readForEditor, say, using } from "../../../support/session";
 import { keyAt, opened, ROOT } from "../opened";
 import { type OwnServer, ownServer, writer } from "../own-server";
 import { Editor, planned, saidBy } from "./editing";
@@ -43,6 +45,44 @@ describe("what Redis edits destroy", () => {
     using(opened({ url: `redis://127.0.0.1:${proxy.port}` }, { access: "edit" }), (session) =>
       use(new Editor(session)),
     );
+
+  it("leaves a key that has changed since the plan, and then offers to delete it anyway", async () => {
+    await client.mset("job:1", "9", "job:2", "9");
+    const plan = await editor.plan("delete", [keyAt(0, "job:1"), keyAt(0, "job:2")]);
+    await client.decr("job:2");
+    const { rest, failed } = await plan.apply(() => {}, NEVER);
+    assert.match(failed[0]?.message ?? "", /job:2/);
+    assert.deepEqual(await client.mget("job:1", "job:2"), [null, "8"]);
+    assert.equal(say(rest?.button), "Delete Anyway");
+    await client.decr("job:2");
+    await rest?.apply(() => {}, NEVER);
+    assert.equal(await client.dbsize(), 0);
+  });
+
+  it("keeps a time to live that another client has set since the plan", async () => {
+    await client.set("lease", "ada", "EX", 1_000);
+    const plan = await editor.plan("setTtl", keyAt(0, "lease"), { ttl: "20m" });
+    await client.expire("lease", 90_000);
+    await plan.apply(() => {}, NEVER).catch(() => {});
+    assert.ok((await client.ttl("lease")) > 80_000);
+  });
+
+  it("plans to delete many keys of a cache without using them, and leaves one that has grown", async () => {
+    const keys = Array.from({ length: 30 }, (_, index) => `page:${index}`);
+    await client.set("page:0", "old");
+    const dump = await client.dumpBuffer("page:0");
+    await client.config("SET", "maxmemory-policy", "allkeys-lru", "maxmemory", "100mb");
+    try {
+      for (const key of keys) await client.restore(key, 0, dump, "REPLACE", "IDLETIME", 5_000);
+      const plan = await editor.plan("deletePattern", child(ROOT, "0"), { pattern: "page:*" });
+      for (const key of keys) assert.ok(Number(await client.object("IDLETIME", key)) >= 5_000, key);
+      await client.append("page:7", "new".repeat(100));
+      await plan.apply(() => {}, NEVER);
+      assert.deepEqual(await client.keys("*"), ["page:7"]);
+    } finally {
+      await client.config("SET", "maxmemory", "0");
+    }
+  });
 
   it("counts the fields that a replacement deletes, and offers the key's own type", async () => {
     await client.hset("big", pairs(50_000));
@@ -174,7 +214,8 @@ describe("what Redis edits destroy", () => {
     await client.config("SET", "maxmemory-policy", "allkeys-lru", "maxmemory", "8mb");
     try {
       assert.equal((await replace("new", "string", "x")).destroys.kind, "nothing");
-      assert.match(planned(await replace("new", "string", "x".repeat(8_000_000))), /may evict other keys/);
+      const { sideLosses } = await replace("new", "string", "x".repeat(8_000_000));
+      assert.deepEqual(listKinds(sideLosses), ["evictions"]);
     } finally {
       await client.config("SET", "maxmemory", "0");
     }

@@ -324,11 +324,11 @@ describe("a cluster whose slots move during an edit", () => {
       await last.end();
       const outcome = await plan.apply(() => {}, NEVER);
       assert.equal(outcome.failed.length, 1, told(outcome));
-      const [, deleted, of, names, others, port, left] =
-        /^([\d,]+) of ([\d,]+) keys were deleted\.\nNot deleted: (n:\d+) and (\d+) more\. Redis at 127.0.0.1:(\d+) seems to have stopped.*\n([\d,]+) of 3,000 keys were not deleted\.$/s.exec(
+      const [, deleted, of, names, port, left] =
+        /^([\d,]+) of ([\d,]+) keys were deleted\.\nNot changed: (n:\d+).*?\. Redis at 127.0.0.1:(\d+) seems to have stopped.*\nDid not change ([\d,]+) of 3,000 keys\.$/s.exec(
           told(outcome),
         ) ?? [];
-      assert.ok(names && others, told(outcome));
+      assert.ok(names, told(outcome));
       assert.equal(of, "3,000");
       assert.equal(port, `${last.port}`);
       const number = (written = "") => Number(written.replaceAll(",", ""));

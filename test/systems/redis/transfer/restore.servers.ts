@@ -168,7 +168,7 @@ describe("restoring Redis", () => {
     );
   });
 
-  it("warns of evictions first, and reports them in the notification", async () => {
+  it("evicts only if the user chooses that, and reports it in the notification", async () => {
     // Short commands keep the client's buffer small. It counts as used memory, and would shrink later.
     const fill = (prefix: string, count: number) =>
       Promise.all(range(count).map((i) => client.setrange(`${prefix}${i}`, 9_999, "v")));
@@ -179,7 +179,13 @@ describe("restoring Redis", () => {
     await client.config("SET", "maxmemory", (await readUsedMemory()) + 700_000, "maxmemory-policy", "allkeys-lru");
     const plan = await saves.plan(checkpoint, { excluded: [namespaceAt(DB, "theirs:")] });
     assert.match(confirmationOf(plan)[2] ?? "", /evicts keys of any database and prefix/);
-    assert.match(formatSummary(await saves.apply(plan), inEnglish), /The server evicted at least [\d,]+ keys/);
+    const keys = await client.dbsize();
+    await assert.rejects(saves.apply(plan), /other data would be lost/);
+    assert.deepEqual([await client.dbsize(), await client.keys("saved:*")], [keys, []]);
+    assert.match(
+      formatSummary(await saves.apply(plan, ["evictions"]), inEnglish),
+      /The server evicted at least [\d,]+ keys/,
+    );
   });
 
   it("undoes only the groups that it has restored", async () => {
@@ -293,7 +299,7 @@ describe("restoring Redis", () => {
     await client.mset("b", "late", "c", "late", "gone", "late");
     const outcome = await saves.apply(plan);
     assert.deepEqual(await client.mget("a", "b", "c", "gone"), ["old", "old", null, "old"]);
-    assert.match(told(outcome).join(" "), /2 more items differed than the plan had shown/);
+    assert.match(told(outcome).join(" "), /3 items were written after the plan.*Changed since the plan: b, gone, c/);
     await saves.undo(outcome);
     assert.deepEqual(await client.mget("a", "b", "c", "gone"), ["new", "late", "late", "late"]);
   });
@@ -424,7 +430,10 @@ describe("restoring Redis", () => {
         assert.equal((await saves.restore(checkpoint)).state, "restored"),
       );
       const at = sent.findIndex(([name]) => name === "RENAME");
-      const transaction = sent.slice(at - 2, at + 2).map((command) => [command[0], command.slice(1).at(-1)]);
+      const transaction = sent
+        .slice(at - 3, at + 2)
+        .filter(([name]) => name !== "PERSIST")
+        .map((command) => [command[0], command.slice(1).at(-1)]);
       assert.deepEqual(transaction, [
         ["MULTI", undefined],
         ["DEL", "doc:1"],

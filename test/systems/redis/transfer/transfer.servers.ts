@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import type { Redis } from "ioredis";
+import { acceptSideLosses } from "../../../../src/core/edits/side-losses";
 import { compileFilter } from "../../../../src/features/search/filter";
 import { namespaceAt } from "../../../../src/systems/kit/names/name-address";
 import { CutProxy } from "../../../support/cut-proxy";
@@ -246,7 +247,7 @@ describe("moving Redis keys", () => {
         await client.config("SET", "maxmemory", used + 4_000_000);
         const plan = await transfers.plan(DB, toLines(...parts), REPLACE);
         assert.match(planned(plan), warning);
-        assert.match(await apply(plan), failure);
+        assert.match(await apply(acceptSideLosses(plan, ["evictions"])), failure);
         assert.deepEqual([await client.get("a"), await client.dbsize()], ["old", 1]);
       }
     });

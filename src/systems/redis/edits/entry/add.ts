@@ -7,16 +7,15 @@ import { gone, keyChanged, shownKey } from "../../../kit/keys/edited-key";
 import { VALUE_INPUT } from "../../../kit/keys/inputs";
 import { missingTtlEffects } from "../../../kit/keys/neighbors";
 import { keyValue } from "../../../kit/names/name-address";
-import { withEviction } from "../../../kit/overwrite";
 import type { Command } from "../../allowed";
 import { knowsFieldTtls } from "../../client/identity";
 import { numberIn, type Reply } from "../../client/replies";
 import type { RedisEditContext } from "../../keys/edit-context";
 import type { KeyTarget } from "../../keys/target";
+import { foreseeEvictionBy } from "../../transfer/eviction";
 import { readTtls } from "../../values/field-ttls";
 import { createReader, type RedisEditKind, requireKey } from "../context";
 import { compareNames, listValues, sampleEntries } from "../neighbors";
-import { mayEvict } from "../stored";
 import { addStreamEntry, readIdInputs } from "./add-to-stream";
 import { assertAbsent, changeCollection, collectionType, entryChanged, entryName } from "./edited-entry";
 import { parseScore, SCORE_INPUT, timeUnitEffects } from "./score";
@@ -74,7 +73,8 @@ export const entryAddition: RedisEditKind = {
           : await addNamed(context, target, type, value, answers);
     return {
       ...addition,
-      destroys: withEviction(ONLY_ADDS, await mayEvict(context, target.db, target.key, value.length)),
+      destroys: ONLY_ADDS,
+      sideLosses: await foreseeEvictionBy(context, target, value.length),
       detail: [],
       button: text("Add"),
     };

@@ -9,15 +9,15 @@ import { type EditDraft, invalid, requiredContent } from "../../../kit/edits";
 import { shownKey } from "../../../kit/keys/edited-key";
 import { VALUE_INPUT } from "../../../kit/keys/inputs";
 import { keyValue } from "../../../kit/names/name-address";
-import { lineBreakChange, overwriteLoss, withEviction } from "../../../kit/overwrite";
+import { lineBreakChange, overwriteLoss } from "../../../kit/overwrite";
 import type { RedisEditContext } from "../../keys/edit-context";
+import { foreseeEvictionBy } from "../../transfer/eviction";
 import { computeVersion, shortestScore } from "../../values/entry-target";
 import type { FieldValue } from "../../values/hash-fields";
 import { notePinnedSave, parseAnchor } from "../../values/pinned-elements";
 import { createReader, type RedisEditKind } from "../context";
 import { OVERWRITES_LATER } from "../effects";
 import { fieldTtlEffects, readFieldTtls } from "../field-ttls";
-import { mayEvict } from "../stored";
 import { measureEntry } from "../undo/deleted-entries";
 import { undoOfEntries } from "../undo/entries";
 import { assertAbsent, type EditedEntry, entryName, readEdited } from "./edited-entry";
@@ -90,7 +90,7 @@ async function valuePlan(
   build: (old: FieldValue) => Buffer,
   isOneField = false,
 ): Promise<Draft> {
-  const { type, db, key, name, content } = entry;
+  const { type, key, name, content } = entry;
   if (type !== "hash" && type !== "list") throw immutable();
   const old = typeof content === "number" ? undefined : content;
   const fields = type === "hash" ? [name] : [];
@@ -101,7 +101,8 @@ async function valuePlan(
   const loss = old?.equals(value) && entry.version !== ANY_VERSION ? NO_LOSS : overwritten;
   return {
     question: text("Change {0}?", entryName(entry)),
-    destroys: withEviction(loss, await mayEvict(context, db, key, value.length)),
+    destroys: loss,
+    sideLosses: await foreseeEvictionBy(context, entry, value.length),
     sideEffects: [
       ...(old ? lineBreakChange(old, value) : []),
       ...fieldTtlEffects(await readFieldTtls(createReader(context, entry), fields)),
@@ -129,13 +130,14 @@ function scorePlan(entry: EditedEntry, score: string): Draft {
 }
 
 async function memberPlan(context: RedisEditContext, entry: EditedEntry, member: Buffer): Promise<Draft> {
-  const { db, key, name } = entry;
+  const { key, name } = entry;
   if (member.equals(name)) throw invalid(text("There is nothing to change."));
   await assertAbsent(createReader(context, entry), { ...entry, name: member });
   const loss = oldValueLoss(text("Replaces the member {0}.", shownKey(name)));
   return {
     question: text("Change {0}?", entryName(entry)),
-    destroys: withEviction(loss, await mayEvict(context, db, key, member.length)),
+    destroys: loss,
+    sideLosses: await foreseeEvictionBy(context, entry, member.length),
     sideEffects: [],
     writes: [{ label: text("Member"), source: keyValue(key), bytes: member, replaces: name }],
     detail: [],

@@ -1,7 +1,7 @@
 import type { Address } from "../../../../core/address";
 import { clip, shown } from "../../../../core/bytes";
 import { chunks } from "../../../../core/collections/chunks";
-import { obviousLoss } from "../../../../core/edits/edit-plan";
+import { formatFirstNames, obviousLoss } from "../../../../core/edits/edit-plan";
 import { asFailure, Failure } from "../../../../core/failure";
 import { plural, type Text, text } from "../../../../core/text";
 import { COLLECTION_WORDS } from "../../../../core/wording/collection-words";
@@ -15,7 +15,7 @@ import { readContent } from "../../values/stored-entry";
 import { createReader } from "../context";
 import { readStored } from "../stored";
 import { type FoundEntry, measureEntry, undoOfDeletion } from "../undo/deleted-entries";
-import { collectionType, type SeenEntry } from "./edited-entry";
+import { checkLongValue, collectionType, type SeenEntry } from "./edited-entry";
 import { removeEntries } from "./remove";
 
 /** The entries of one transaction. The longer their comparison takes, the likelier another write aborts it. */
@@ -31,11 +31,12 @@ export async function draftDeletions(
   const reader = createReader(context, collection);
   // Deleting an element changes the surroundings of others, so a list has one transaction.
   const batchSize = type === "list" ? seen.length : BATCH_SIZE;
-  const entries: (SeenEntry & { readonly label: string; readonly bytes: number })[] = [];
+  const entries: (SeenEntry & { readonly row: number; readonly label: string; readonly bytes: number })[] = [];
   for (const batch of chunks(seen, batchSize))
     for (const { content, ...entry } of await selectUnchanged(reader, batch))
       entries.push({
         ...entry,
+        row: entries.length,
         label: toLabel(type === "list" && typeof content !== "number" ? content : entry.name),
         bytes: measureEntry({ ...entry, content }),
       });
@@ -68,13 +69,22 @@ export async function draftDeletions(
     async run(context, progress, copy) {
       const tally = new Tally();
       let [deleted, passed] = [0, 0];
+      const changed: string[] = [];
       const describe = () => text("Deleted {0} of {1}.", count(deleted), shownKey(key));
       await tally.each(
         chunks(entries, batchSize),
         context.signal,
         async (batch, id) => {
-          deleted += await removeEntries(context, collection, (own) => selectUnchanged(own, batch), copy, id);
+          let found: readonly (typeof batch)[number][] = [];
+          const find = async (own: KeyReader) => {
+            const unchanged = await selectUnchanged(own, batch);
+            found = unchanged;
+            return unchanged;
+          };
+          deleted += await removeEntries(context, collection, find, copy, id);
           passed += batch.length;
+          const same = new Set(found.map(({ row }) => row));
+          for (const { row, label } of batch) if (!same.has(row)) changed.push(label);
           progress({ text: describe(), fraction: passed / entries.length });
         },
         (error) => asFailure(error),
@@ -82,6 +92,7 @@ export async function draftDeletions(
         () => true,
       );
       tally.warn(...describeSkipped(seen.length - entries.length + passed - deleted));
+      if (changed.length) tally.warn(text("Changed since the plan: {0}.", formatFirstNames(changed)));
       tally.change(...keyChanged(context, collection, describe()).changed);
       return tally.outcome(deleted ? [describe()] : []);
     },
@@ -113,18 +124,34 @@ const describeSkipped = (skipped: number): readonly Text[] =>
 
 const toLabel = (bytes: Buffer): string => clip(shown(bytes.subarray(0, 800)), 200);
 
-async function selectUnchanged(
+/** An element has its present index as its name, and keeps the other members of its entry. */
+async function selectUnchanged<Entry extends SeenEntry>(
   reader: KeyReader,
-  entries: readonly SeenEntry[],
-): Promise<readonly (SeenEntry & FoundEntry)[]> {
-  const [first] = entries;
-  if (first?.type === "list") {
-    const found = (await findElements(reader, entries)).filter((one) => typeof one !== "string");
-    // A list that shifted between two pages has some elements in two rows.
-    const distinct = new Map(found.map((one) => [one.index, one]));
-    return [...distinct.values()].map((one) => ({ ...first, ...toSeen(one), content: one.content }));
+  entries: readonly Entry[],
+): Promise<readonly (Entry & FoundEntry)[]> {
+  const unchanged: (Entry & FoundEntry)[] = [];
+  // Long values are read one at a time.
+  for (const entry of await selectSameVersion(reader, entries)) {
+    const checked = await checkLongValue(reader, entry);
+    if (checked) unchanged.push({ ...entry, ...checked });
   }
-  const compare = async (entry: SeenEntry) => {
+  return unchanged;
+}
+
+async function selectSameVersion<Entry extends SeenEntry>(
+  reader: KeyReader,
+  entries: readonly Entry[],
+): Promise<readonly (Entry & FoundEntry)[]> {
+  if (entries[0]?.type === "list") {
+    const found = (await findElements(reader, entries)).flatMap((one, at) =>
+      typeof one === "string"
+        ? []
+        : [[one.index, { ...(entries[at] as Entry), ...toSeen(one), content: one.content }] as const],
+    );
+    // A list that shifted between two pages has some elements in two rows.
+    return [...new Map(found).values()];
+  }
+  const compare = async (entry: Entry) => {
     const { type, name, version } = entry;
     const content = await readContent(reader, type, name);
     return content !== undefined && computeVersion(content, type) === version ? [{ ...entry, content }] : [];

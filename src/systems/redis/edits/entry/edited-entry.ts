@@ -8,16 +8,17 @@ import { inSense } from "../../../../core/wording/in-sense";
 import { invalid } from "../../../kit/edits";
 import { gone, keyChanged, shownKey } from "../../../kit/keys/edited-key";
 import type { Command } from "../../allowed";
+import { MAX_REPLY_BYTES } from "../../client/client";
 import type { RedisEditContext } from "../../keys/edit-context";
 import type { KeyTarget } from "../../keys/target";
-import { computeVersion, type EntryTarget, entryAddress, parseEntry } from "../../values/entry-target";
+import { inTransaction, MAX_ATTEMPTS } from "../../transactions/transaction";
+import { computeVersion, digest, type EntryTarget, entryAddress, parseEntry } from "../../values/entry-target";
 import { findElement, toSeen } from "../../values/find-elements";
-import type { FieldValue } from "../../values/hash-fields";
+import { type FieldValue, MAX_FIELD_BYTES } from "../../values/hash-fields";
 import type { KeyReader } from "../../values/key-reader";
 import { readType } from "../../values/read-type";
-import { readContent } from "../../values/stored-entry";
+import { readContent, readWholeContent } from "../../values/stored-entry";
 import { isCollection } from "../../values/types";
-import { inTransaction, MAX_ATTEMPTS } from "../commands";
 import { createReader } from "../context";
 
 /** An entry that still has the content that the user saw. */
@@ -26,6 +27,8 @@ export interface EditedEntry extends EntryTarget {
   readonly content: FieldValue;
   /** The `part` of its address, which is checked again when the edit is applied. */
   readonly version: string;
+  /** The digest that the plan has taken of a long value, whose `version` has only its length. */
+  readonly longDigest?: string;
 }
 
 export async function collectionType(reader: KeyReader): Promise<CollectionType> {
@@ -52,6 +55,24 @@ export type SeenEntry = Omit<EditedEntry, "content">;
 
 /** An element that has moved is returned with its new index. */
 export async function findUnchanged(reader: KeyReader, entry: SeenEntry): Promise<EditedEntry> {
+  const found = await checkLongValue(reader, await findVersion(reader, entry));
+  if (found) return found;
+  throw hasChanged(entry);
+}
+
+/** Takes the digest of a long value. Returns undefined if the entry had another one. */
+export async function checkLongValue(reader: KeyReader, entry: EditedEntry): Promise<EditedEntry | undefined> {
+  const { type, name, content } = entry;
+  if (typeof content !== "number" && content.length <= MAX_FIELD_BYTES) return entry;
+  // What is too large for a response can still be replaced or deleted.
+  const whole =
+    typeof content === "number" && content < MAX_REPLY_BYTES ? await readWholeContent(reader, type, name) : content;
+  const longDigest = typeof whole === "object" ? digest(whole) : `${whole}`;
+  const isSame = entry.version === ANY_VERSION || (entry.longDigest ?? longDigest) === longDigest;
+  return isSame ? { ...entry, longDigest } : undefined;
+}
+
+async function findVersion(reader: KeyReader, entry: SeenEntry): Promise<EditedEntry> {
   const { type, name, version } = entry;
   if (type === "list") {
     const found = await findElement(reader, entry);
@@ -72,11 +93,14 @@ export async function findUnchanged(reader: KeyReader, entry: SeenEntry): Promis
   const content = await readContent(reader, type, name);
   if (content === undefined) throw refusal(text("Nothing was changed: {0} no longer exists.", entryName(entry)));
   if (version === ANY_VERSION || computeVersion(content, type) === version) return { ...entry, content };
-  throw refusal(
+  throw hasChanged(entry);
+}
+
+const hasChanged = (entry: Named): Failure =>
+  refusal(
     text("Nothing was changed: {0} has changed since it was read.", entryName(entry)),
     text("Refresh, and try again. To overwrite a value that keeps changing, double-click its cell in the table."),
   );
-}
 
 const refusal = (what: Text, fix = text("Refresh, review the change, and try again.")): Failure =>
   new Failure({ code: "changed", what, fix });

@@ -1,4 +1,5 @@
 // Writes a new value, score or member.
+
 import { isDeepStrictEqual } from "node:util";
 import type { EditOutcome } from "../../../../core/contract/edit";
 import type { UndoCopy } from "../../../../core/contract/undo";
@@ -6,16 +7,16 @@ import { text } from "../../../../core/text";
 import { changedMeanwhile } from "../../../kit/keys/edited-key";
 import type { Command } from "../../allowed";
 import type { RedisEditContext } from "../../keys/edit-context";
-import { computeVersion } from "../../values/entry-target";
+import { computeVersion, digest } from "../../values/entry-target";
 import { findElements } from "../../values/find-elements";
 import type { FieldValue } from "../../values/hash-fields";
 import type { KeyReader } from "../../values/key-reader";
-import { NO_BYTES } from "../../values/stored-entry";
+import { NO_BYTES, readWholeContent } from "../../values/stored-entry";
 import { readSurrounded, withoutProof } from "../../values/surroundings";
 import { createReader } from "../context";
 import { readFieldTtls, restoreFieldTtls } from "../field-ttls";
 import { describeChangedElement } from "../undo/elements";
-import { describeEntries, readWholeContent } from "../undo/entries";
+import { describeEntries } from "../undo/entries";
 import { correctNote, type Note, writeNote } from "../undo/notes";
 import {
   assertAbsent,
@@ -52,15 +53,14 @@ export async function replaceEntry(
     return { old, value, written: await withValue(reader, old, value, hasTwin) };
   };
   const planned = await replace(found);
-  const readLong = ({ name, content }: EditedEntry) =>
-    copy && typeof content === "number" ? readWholeContent(reader, "hash", name) : undefined;
-  const long = await readLong(found);
+  const long =
+    copy && typeof found.content === "number" ? await readWholeContent(reader, "hash", found.name) : undefined;
   if (copy) await writeNote(copy, await describe(context, planned, long));
   let actual = planned;
   await changeChecked(context, found, async (latest) => {
-    // The version of a long value is only its length.
-    const now = await readLong(latest);
-    if (now && !long?.equals(now)) throw changedMeanwhile(entry.key);
+    // The user may have chosen to overwrite any version, but the copy must have a long one.
+    if (copy && typeof latest.content === "number" && latest.longDigest !== (long && digest(long)))
+      throw changedMeanwhile(entry.key);
     actual = await replace(latest);
     return prepareWrite(reader, latest, actual.value);
   });

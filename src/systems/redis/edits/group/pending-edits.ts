@@ -2,16 +2,16 @@ import { child, segment } from "../../../../core/address";
 import { chunks } from "../../../../core/collections/chunks";
 import type { EditOutcome } from "../../../../core/contract/edit";
 import type { PendingRow } from "../../../../core/contract/pending";
-import { knownLoss, NO_LOSS } from "../../../../core/edits/edit-plan";
+import { formatFirstNames, knownLoss, NO_LOSS } from "../../../../core/edits/edit-plan";
 import { noUndo } from "../../../../core/edits/undo";
 import { Failure } from "../../../../core/failure";
 import { plural, type Text, text } from "../../../../core/text";
 import { required, Tally, unsure } from "../../../kit/edits";
 import { shownKey } from "../../../kit/keys/edited-key";
 import type { Command } from "../../allowed";
-import { arrayIn, numberIn, type Reply } from "../../client/replies";
+import { arrayIn, textIn } from "../../client/replies";
 import type { RedisEditContext } from "../../keys/edit-context";
-import { type GroupTarget, isGroupGone, noGroup } from "../../lag/pending";
+import { type GroupTarget, isGroupGone, noGroup, readPending } from "../../lag/pending";
 import { entryIdIn } from "../../values/stream-ids";
 import { createReader, type RedisEditKind } from "../context";
 import { describeChosen, MAX_BATCH_ENTRIES, readChosen, readConsumers, readGroup, requireGroup } from "./edited-group";
@@ -41,13 +41,23 @@ export const acknowledgment: RedisEditKind = {
       warnings: describeChosen(group, chosen),
       detail: [],
       button: text("Acknowledge"),
+      // WATCH does not notice the changes of a group.
+      lacksConditionalWrite: true,
       run: (applying) =>
         changeEntries(applying, group, entries, {
-          build: async (part) => [["XACK", group.name, ...part.map(({ id }) => id)]],
-          countChanged: numberIn,
+          async change(part) {
+            const same = await selectStillPending(applying, group, part);
+            if (same.length) await createReader(applying, group).ask("XACK", group.name, ...same.map(({ id }) => id));
+            return same.map(({ id }) => id);
+          },
           describeDone: (changed) => plural(changed, "Acknowledged 1 entry.", "Acknowledged {0} entries."),
-          describeOthers: (others) =>
-            plural(others, "1 entry was no longer pending.", "{0} entries were no longer pending."),
+          describeOthers: (others, ids) =>
+            plural(
+              others,
+              "1 entry was no longer pending at the same consumer: {1}.",
+              "{0} entries were no longer pending at the same consumer: {1}.",
+              ids,
+            ),
         }),
     };
   },
@@ -106,28 +116,41 @@ export const claiming: RedisEditKind = {
       button: text("Claim"),
       run: (applying) =>
         changeEntries(applying, group, entries, {
-          // JUSTID keeps the count of deliveries, by which workers give up on an entry.
-          build: async (part) =>
-            (await selectClaimable(applying, group, part)).map((entry) => [
-              "XCLAIM",
-              group.name,
-              consumer,
-              `${findMinIdle(entry)}`,
-              entry.id,
-              "JUSTID",
-            ]),
-          countChanged: (reply) => arrayIn(reply).length,
+          async change(part) {
+            // JUSTID keeps the count of deliveries, by which workers give up on an entry.
+            const claims = (await selectClaimable(applying, group, part)).map(
+              (entry): Command => ["XCLAIM", group.name, consumer, `${findMinIdle(entry)}`, entry.id, "JUSTID"],
+            );
+            return (await createReader(applying, group).askAll(claims)).flatMap((reply) => arrayIn(reply).map(textIn));
+          },
           describeDone: (changed) => plural(changed, "Gave 1 entry to {1}.", "Gave {0} entries to {1}.", consumer),
-          describeOthers: (others) =>
+          describeOthers: (others, ids) =>
             plural(
               others,
-              "1 entry had been acknowledged, claimed or deleted meanwhile.",
-              "{0} entries had been acknowledged, claimed or deleted meanwhile.",
+              "1 entry had been acknowledged, claimed or deleted meanwhile: {1}.",
+              "{0} entries had been acknowledged, claimed or deleted meanwhile: {1}.",
+              ids,
             ),
         }),
     };
   },
 };
+
+/** The entries that no other consumer has claimed. Fewer deliveries than before mean that the group was created again. */
+async function selectStillPending(
+  context: RedisEditContext,
+  group: GroupTarget,
+  entries: readonly PendingRow[],
+): Promise<readonly PendingRow[]> {
+  const ranges = entries.map(({ id }) => ({ from: id, to: id, limit: 1 }));
+  const present = new Map(
+    (await readPending(createReader(context, group), group, ...ranges)).map((row) => [row.id, row]),
+  );
+  return entries.filter(({ id, consumer, deliveries }) => {
+    const now = present.get(id);
+    return now !== undefined && Buffer.compare(now.consumer, consumer) === 0 && now.deliveries >= deliveries;
+  });
+}
 
 /** The entries that are still in the stream. Since Redis 7, XCLAIM deletes the others from the pending entries. */
 async function selectClaimable(
@@ -149,12 +172,11 @@ async function selectClaimable(
 }
 
 interface EntryChange {
-  /** The commands for some entries, without the key. */
-  build(part: readonly PendingRow[]): Promise<readonly Command[]>;
-  countChanged(reply: Reply): number;
+  /** Changes some entries, and returns the IDs of those that it has changed. */
+  change(part: readonly PendingRow[]): Promise<readonly string[]>;
   describeDone(changed: number): Text;
   /** about the entries that the server has left as they were */
-  describeOthers(others: number): Text;
+  describeOthers(others: number, ids: Text): Text;
 }
 
 async function changeEntries(
@@ -164,21 +186,21 @@ async function changeEntries(
   change: EntryChange,
 ): Promise<EditOutcome> {
   const tally = new Tally();
-  let [changed, others] = [0, 0];
+  let changed = 0;
+  const others: string[] = [];
   await tally.each(
     chunks(entries, MAX_BATCH_ENTRIES),
     context.signal,
     async (part) => {
-      const replies = await createReader(context, group).askAll(await change.build(part));
-      const confirmed = replies.reduce<number>((sum, reply) => sum + change.countChanged(reply), 0);
-      changed += confirmed;
-      others += part.length - confirmed;
+      const confirmed = new Set(await change.change(part));
+      changed += confirmed.size;
+      for (const { id } of part) if (!confirmed.has(id)) others.push(id);
     },
     (error) => (isGroupGone(error) ? noGroup() : unsure(error, shownKey(group.name))),
     (parts) => plural(parts.flat().length, "1 entry was not changed.", "{0} entries were not changed."),
     () => true,
   );
   tally.change(child(group.database, group.key));
-  if (others) tally.warn(change.describeOthers(others));
+  if (others.length) tally.warn(change.describeOthers(others.length, formatFirstNames(others)));
   return tally.outcome(changed ? [change.describeDone(changed)] : []);
 }

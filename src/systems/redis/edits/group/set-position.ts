@@ -77,10 +77,12 @@ export const positionChange: RedisEditKind = {
       detail: [],
       warnings: [text("It is at {0} now. Pending entries stay pending.", formatEntryId(from)), describeGroup(group)],
       button: text("Set Position"),
+      // WATCH does not notice the changes of a group.
+      lacksConditionalWrite: true,
       async run(applying) {
-        // Redis cannot compare and set a position, so a consumer may still read between these two requests.
         const { lastDelivered } = (await readGroup(applying, group)).group;
-        if (isForward ? lastDelivered > to || lastDelivered < from : lastDelivered < to) throw hasMoved(lastDelivered);
+        if (isForward ? lastDelivered > to || lastDelivered < from : lastDelivered < to)
+          throw hasMoved(group, lastDelivered);
         const { db, key, name, database } = group;
         await ask(
           applying.opened.deployment,
@@ -165,9 +167,13 @@ const describeRepeated = (entries: bigint | undefined): Text =>
     ? text("The entries in between are delivered again.")
     : plural(entries, "1 entry is delivered again.", "{0} entries are delivered again.");
 
-const hasMoved = (position: EntryId): Failure =>
+const hasMoved = ({ name }: GroupTarget, position: EntryId): Failure =>
   new Failure({
     code: "changed",
-    what: text("The group has moved to {0} meanwhile, so nothing was changed.", formatEntryId(position)),
+    what: text(
+      "The group {0} has moved to {1} meanwhile, so nothing was changed.",
+      shownKey(name),
+      formatEntryId(position),
+    ),
     fix: text("Start again to see a new plan."),
   });

@@ -16,9 +16,8 @@ import type { RedisEditContext } from "../../keys/edit-context";
 import { MEASURE_MEMORY } from "../../keys/summaries";
 import type { KeyTarget } from "../../keys/target";
 import { primaryReads } from "../../replicas/reads";
+import type { Verdict } from "../../transactions/checked-writer";
 import { createReader } from "../context";
-
-export type Verdict = "matches" | "differs" | "gone";
 
 /** Tests a key as the search does, but on the edit's own connection to the master. Rejects if that is undecided. */
 export async function recheckKey(

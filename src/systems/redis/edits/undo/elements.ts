@@ -14,11 +14,11 @@ import type { Command } from "../../allowed";
 import { textIn } from "../../client/replies";
 import type { RedisEditContext } from "../../keys/edit-context";
 import type { KeyTarget } from "../../keys/target";
+import { inTransaction, MAX_ATTEMPTS, TooBusy } from "../../transactions/transaction";
 import { formatTimeLeft } from "../../transfer/key-writer";
 import { computeVersion } from "../../values/entry-target";
 import type { KeyReader } from "../../values/key-reader";
 import { NEIGHBORS } from "../../values/surroundings";
-import { inTransaction, MAX_ATTEMPTS, TooBusy } from "../commands";
 import { createReader } from "../context";
 import {
   assertType,
@@ -30,7 +30,7 @@ import {
   findUnchanged,
 } from "../entry/edited-entry";
 import { undoOfEntries } from "./entries";
-import { warnOfNoRoom } from "./evictions";
+import { withRoomForecast } from "./evictions";
 import { describeChangedSince, explainBusy, LeftAlone } from "./left-alone";
 import { ListWindow } from "./list-window";
 import {
@@ -182,12 +182,11 @@ export async function draftDeletedElements(
     destroys: ONLY_ADDS,
     sideEffects: [],
     writes: [],
-    warnings: [
+    ...(await withRoomForecast(context, { keys: 1, bytes }, [
       ...warnings.describe(),
       ...(planned.isApproximate ? [text("The former neighbors are gone, so the order may differ from before.")] : []),
-      ...(await warnOfNoRoom(context, 1, bytes)),
       ...planned.left.describe(),
-    ],
+    ])),
     detail: [],
     button: text("Undo"),
     async run(applying, _progress, copy) {
@@ -243,7 +242,7 @@ export async function draftChangedElement(
     destroys: oldValueLoss(text("Overwrites the current value.")),
     sideEffects: [],
     writes: [{ label: text("Value"), text: "", changes: listChanges(now, old) }],
-    warnings: await warnOfNoRoom(context, 1, old.length),
+    ...(await withRoomForecast(context, { keys: 1, bytes: old.length })),
     detail: [],
     button: text("Undo"),
     async run(applying, _progress, copy) {

@@ -12,19 +12,20 @@ import { type EditDraft, Tally } from "../../../kit/edits";
 import { changedBy } from "../../../kit/keys/edited-key";
 import type { Command } from "../../allowed";
 import { knowsFieldTtls } from "../../client/identity";
-import { arrayIn, bytesIn, textIn } from "../../client/replies";
+import { textIn } from "../../client/replies";
 import type { RedisEditContext } from "../../keys/edit-context";
 import type { KeyTarget } from "../../keys/target";
+import { inTransaction, MAX_ATTEMPTS } from "../../transactions/transaction";
 import { formatTimeLeft } from "../../transfer/key-writer";
 import { entryAddress, shortestScore } from "../../values/entry-target";
 import { readTtls } from "../../values/field-ttls";
 import type { KeyReader } from "../../values/key-reader";
-import { readContent } from "../../values/stored-entry";
-import { type EntryChange, inTransaction, MAX_ATTEMPTS, REMOVALS } from "../commands";
+import { readWholeContent } from "../../values/stored-entry";
+import { type EntryChange, REMOVALS } from "../commands";
 import { createReader } from "../context";
 import { countEntriesOf, entryName } from "../entry/edited-entry";
 import { readFieldTtls, restoreFieldTtls } from "../field-ttls";
-import { warnOfNoRoom } from "./evictions";
+import { withRoomForecast } from "./evictions";
 import { explainBusy, LeftAlone, type Reason } from "./left-alone";
 import { correctNote, fromBase64, measureBase64, type NotedEntry, type NoteOf, toBase64, toExpiry } from "./notes";
 import { hasExpired } from "./put-back";
@@ -45,14 +46,6 @@ export const undoOfEntries = (bytes: number): UndoNeed =>
   bytes > MAX_NOTED_BYTES
     ? noUndo(text("Undo keeps at most {0} of a key's entries.", size(MAX_NOTED_BYTES)))
     : undoFromValues(bytes);
-
-/** Like `readContent`, but it also reads a long field. */
-export async function readWholeContent(reader: KeyReader, type: Note["type"], name: Buffer) {
-  const content = await readContent(reader, type, name);
-  if (typeof content !== "number") return content;
-  const [whole = null] = arrayIn(await reader.ask("HMGET", name));
-  return whole === null ? undefined : bytesIn(whole);
-}
 
 /** Reads what the note of these changes needs besides: the expiries of the key and of the fields that are deleted. */
 export async function describeEntries(
@@ -179,7 +172,7 @@ export async function draftEntries(
     destroys: onlyAdds ? ONLY_ADDS : oldValueLoss(text("Overwrites the current value.")),
     sideEffects: [],
     writes: isOne ? preview(type, first) : [],
-    warnings: [...warnings.describe(), ...(await warnOfNoRoom(context, 1, bytes)), ...left.describe()],
+    ...(await withRoomForecast(context, { keys: 1, bytes }, [...warnings.describe(), ...left.describe()])),
     detail: [],
     button: text("Undo"),
     async run(applying, _progress, copy) {

@@ -3,31 +3,40 @@ import { Failure, isFailure, isUnanswered } from "../../../../core/failure";
 import { joinSentences, type Text } from "../../../../core/text";
 import type { EditDraft } from "../../../kit/edits";
 import type { RedisEditContext } from "../../keys/edit-context";
-import { UNKNOWN_LIMIT, warnOfEviction, watchEvictions } from "../../transfer/eviction";
+import {
+  EvictionWatch,
+  foreseeEviction,
+  type NeededRoom,
+  type RoomForecast,
+  UNKNOWN_LIMIT,
+} from "../../transfer/eviction";
 
 type Draft = EditDraft<RedisEditContext>;
 
-/** The plan's warnings if the data may not fit. One key is an ordinary write, for which an unknown limit is no reason to ask. */
-export async function warnOfNoRoom(
+/** The warnings of a plan, with what follows if its data may not fit. One key is an ordinary write, for which an unknown limit is no reason to ask. */
+export async function withRoomForecast(
   { opened, signal }: RedisEditContext,
-  keys: number,
-  bytes: number,
-): Promise<readonly Text[]> {
-  const warnings = await warnOfEviction(opened, keys, bytes, signal);
-  return warnings.filter((warning) => keys > 1 || warning !== UNKNOWN_LIMIT);
+  needed: NeededRoom,
+  others: readonly Text[] = [],
+): Promise<RoomForecast> {
+  const { sideLosses, warnings } = await foreseeEviction(opened, needed, signal);
+  return {
+    sideLosses,
+    warnings: [...others, ...warnings.filter((warning) => needed.keys > 1 || warning !== UNKNOWN_LIMIT)],
+  };
 }
 
 /** Adds the evictions during an undo to its report, or to its failure. */
 export const reportEvictions = (draft: Draft): Draft => ({
   ...draft,
   async run(context, progress, copy) {
-    const describeEvictions = await watchEvictions(context.opened, context.signal);
+    const evictions = await EvictionWatch.begin(context.opened, context.signal);
     const outcome = await draft.run(context, progress, copy).catch(async (error: unknown) => {
       if (!isFailure(error) || isUnanswered(error)) throw error;
-      const [evicted] = await describeEvictions();
+      const [evicted] = await evictions.describe();
       if (!evicted) throw error;
       throw new Failure({ ...error, why: error.why ? joinSentences(error.why, evicted) : evicted, cause: error });
     });
-    return { ...outcome, warnings: [...(outcome.warnings ?? []), ...(await describeEvictions())] };
+    return { ...outcome, warnings: [...(outcome.warnings ?? []), ...(await evictions.describe())] };
   },
 });

@@ -2,24 +2,23 @@
 import { chunks } from "../../../../core/collections/chunks";
 import type { EditStep } from "../../../../core/contract/edit";
 import type { ImportInput } from "../../../../core/contract/transfer";
-import type { UndoNeed } from "../../../../core/contract/undo";
+import type { UndoCopy, UndoNeed } from "../../../../core/contract/undo";
 import { joinOutcomes, NO_OUTCOME, ONLY_ADDS, oldValueLoss } from "../../../../core/edits/edit-plan";
 import { CopyFailure, UNDO_FROM_STATE } from "../../../../core/edits/undo";
 import { plural, text } from "../../../../core/text";
 import { portion } from "../../../../core/wording/quantity";
 import { type EditDraft, reviewNames } from "../../../kit/edits";
 import { shownKey, wholeKey } from "../../../kit/keys/edited-key";
-import type { TtlUndo } from "../../../kit/keys/ttl-setting";
+import { readTtls } from "../../keys/ask-each";
 import type { RedisEditContext } from "../../keys/edit-context";
 import type { KeyTarget } from "../../keys/target";
+import type { KeyResult } from "../../transactions/checked-writer";
 import { TTL_TOLERANCE_MS } from "../../transfer/key-states";
 import { formatTimeLeft } from "../../transfer/key-writer";
-import { readTtls } from "../context";
-import type { KeyResult } from "../matches/checked-writer";
 import { type KeyChange, runKeyChange } from "../matches/key-change";
 import { describeChangedSince, LeftAlone } from "./left-alone";
 import { correctNote, fromBase64, type NoteOf, toBase64, toExpiry, writeNote } from "./notes";
-import { hasExpired, type ListedKey, listSavedKeys, putBack, warnOfReturn } from "./put-back";
+import { foreseeReturn, hasExpired, type ListedKey, listSavedKeys, putBack } from "./put-back";
 import { measureKeys, SavedKeys } from "./saved-keys";
 import type { KeysUndo } from "./whole-keys";
 
@@ -36,13 +35,26 @@ const ASSUMED_RUN_MS = 60_000;
 const needsValue = (now: number | undefined, ttl: Ttl): boolean =>
   now !== -2 && (ttl === "none" ? now !== -1 : now === undefined || now === -1 || now > ttl);
 
-export const ttlUndo: TtlUndo<RedisEditContext, KeyTarget> = {
-  async measure(context, keys, now, ttl): Promise<UndoNeed> {
+export const ttlUndo = {
+  /** @param now the present times to live */
+  async measure(
+    context: RedisEditContext,
+    keys: readonly KeyTarget[],
+    now: readonly (number | undefined)[],
+    ttl: Ttl,
+  ): Promise<UndoNeed> {
     const saved = keys.filter((_, at) => needsValue(now[at], ttl));
     return saved.length ? measureKeys(context, saved, ttl === "none" ? "compared" : "revived") : UNDO_FROM_STATE;
   },
 
-  async save(context, keys, ttl, progress, copy) {
+  /** Saves the keys before their change. The caller passes to the result which of them may have been changed. */
+  async save(
+    context: RedisEditContext,
+    keys: readonly KeyTarget[],
+    ttl: Ttl,
+    progress: (step: EditStep) => void,
+    copy: UndoCopy,
+  ): Promise<(isChanged: (key: KeyTarget) => boolean) => Promise<void>> {
     const sentAt = Date.now();
     const now = await readTtls(context, keys);
     if (now.includes(undefined))
@@ -112,11 +124,7 @@ export async function draftExpiries(
     destroys: alive.length ? oldValueLoss(text("Overwrites the present time to live.")) : ONLY_ADDS,
     sideEffects: [],
     writes: [],
-    warnings: [
-      ...(ended.size ? [revival] : []),
-      ...(await warnOfReturn(context, [...ended.keys()])),
-      ...left.describe(),
-    ],
+    ...(await foreseeReturn(context, [...ended.keys()], [...(ended.size ? [revival] : []), ...left.describe()])),
     detail: [],
     button: text("Undo"),
     review: reviewNames(
@@ -193,7 +201,7 @@ async function rewind(
   const saved = items && !note.ends ? await SavedKeys.open(context, items) : undefined;
   const change: KeyChange<NotedKey> = {
     commands: [
-      ({ key, expiresAt }) => (expiresAt === null ? ["PERSIST", key] : ["PEXPIRE", key, formatTimeLeft(expiresAt)]),
+      ({ key, expiresAt }) => [expiresAt === null ? ["PERSIST", key] : ["PEXPIRE", key, formatTimeLeft(expiresAt)]],
     ],
     batchSize: MAX_BATCH_KEYS,
     passesByName: () => false,

@@ -4,7 +4,7 @@ import { Failure } from "../../../../core/failure";
 import { joinSentences, type Text, text } from "../../../../core/text";
 import { abbreviateNames, MAX_NAMES } from "../../../../core/wording/abbreviate-names";
 import { shownKey } from "../../../kit/keys/edited-key";
-import { TooBusy } from "../commands";
+import { TooBusy } from "../../transactions/transaction";
 
 export const describeChangedSince = (names: Text | string): Text =>
   text("Left alone, because of a change since the edit: {0}.", names);

@@ -10,12 +10,12 @@ import type { Outcome } from "../../client/client";
 import type { Opened } from "../../client/connect";
 import { isCommandRefused, isKeyDenied, refusalText } from "../../client/refusals";
 import { textIn } from "../../client/replies";
+import { askEach } from "../../keys/ask-each";
 import type { RedisEditContext } from "../../keys/edit-context";
 import type { NamedKey } from "../../keys/target";
 import { TEMPORARY_MARK } from "../../permits/imports";
 import { PIECE_BYTES } from "../../transfer/export-pieces";
 import { type LineType, toLineType } from "../../transfer/key-line";
-import { askEach } from "../context";
 
 /**
  * How an undo uses saved keys.

@@ -6,13 +6,14 @@ import type { Text } from "../../../../core/text";
 import { changedByMany } from "../../../kit/keys/edited-key";
 import type { RedisEditContext } from "../../keys/edit-context";
 import type { KeyTarget } from "../../keys/target";
+import type { RoomForecast } from "../../transfer/eviction";
 import { findExisting } from "../../transfer/existing-keys";
 import { readKeyLines } from "../../transfer/read-key-lines";
 import { runWrites } from "../../transfer/run-writes";
 import { isTimeSeries, warnOfTimeSeries } from "../../transfer/target-features";
 import { type LinesToWrite, writeLines } from "../../transfer/write-lines";
 import { fromLatin1 } from "../../values/entries";
-import { warnOfNoRoom } from "./evictions";
+import { withRoomForecast } from "./evictions";
 import type { LeftAlone } from "./left-alone";
 import { ReturnWarnings } from "./return-warnings";
 
@@ -85,7 +86,12 @@ export async function selectFree(
   return free;
 }
 
-export async function warnOfReturn(context: RedisEditContext, keys: readonly ListedKey[]): Promise<Text[]> {
+/** @param others further warnings of the plan */
+export function foreseeReturn(
+  context: RedisEditContext,
+  keys: readonly ListedKey[],
+  others: readonly Text[] = [],
+): Promise<RoomForecast> {
   const warnings = new ReturnWarnings();
   let [bytes, series] = [0, 0];
   for (const key of keys) {
@@ -93,8 +99,11 @@ export async function warnOfReturn(context: RedisEditContext, keys: readonly Lis
     bytes += key.bytes;
     series += Number(key.isTimeSeries);
   }
-  const eviction = await warnOfNoRoom(context, keys.length, bytes);
-  return [...warnings.describe(), ...warnOfTimeSeries(series), ...eviction];
+  return withRoomForecast(context, { keys: keys.length, bytes }, [
+    ...warnings.describe(),
+    ...warnOfTimeSeries(series),
+    ...others,
+  ]);
 }
 
 export interface PutBack extends Omit<EditOutcome, "done"> {

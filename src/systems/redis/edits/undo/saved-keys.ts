@@ -9,12 +9,12 @@ import { count, plural, text, verbatim } from "../../../../core/text";
 import { Meter } from "../../../kit/edits";
 import { changedMeanwhile, gone } from "../../../kit/keys/edited-key";
 import { numberIn } from "../../client/replies";
+import { askEach } from "../../keys/ask-each";
 import type { RedisEditContext } from "../../keys/edit-context";
 import { MEASURE_MEMORY } from "../../keys/summaries";
 import type { NamedKey } from "../../keys/target";
-import { KeyExport } from "../../transfer/key-export";
+import { KeyReads } from "../../transfer/key-reads";
 import { isSameTime, type KeyState, type SavedState, SavedStates, visitKeyStates } from "../../transfer/key-states";
-import { askEach } from "../context";
 import { findKeyCaveat, type KeyReturn } from "./permissions";
 
 /** Of more keys, an even sample is measured. The limit of the copy is checked again when it is written. */
@@ -35,57 +35,6 @@ export async function measureKeys(
   const bytes = sizes.reduce((sum, size) => sum + size, 0);
   const caveat = await findKeyCaveat(context, keys, how, new Map(sample.map((key, at) => [key, sizes[at] ?? 0])));
   return withCaveat(undoFromValues(Math.round((bytes * keys.length) / Math.max(1, sample.length))), caveat);
-}
-
-/** Lines in memory, for the readers of exports. */
-export const toInput = (
-  pages: () => AsyncIterable<Pick<ExportPage, "lines">> | Iterable<Pick<ExportPage, "lines">>,
-): ImportInput => ({
-  name: "",
-  async *readLines() {
-    for await (const { lines } of pages())
-      yield lines.map((line, at) => ({ number: at + 1, bytes: Buffer.from(`${line}`) }));
-  },
-  async *readChunks() {},
-});
-
-/** Reads keys as a checkpoint does. The times to live of their lines count from `startedAt`. */
-export class KeyReads {
-  private readonly keys: KeyExport;
-
-  constructor(
-    private readonly context: RedisEditContext,
-    readonly startedAt = Date.now(),
-  ) {
-    this.keys = new KeyExport(context.opened, undefined, { places: [], isCheckpoint: true }, startedAt, context.signal);
-  }
-
-  readPages(keys: readonly NamedKey[]): AsyncIterable<ExportPage> {
-    return this.keys.readAgain(keys);
-  }
-
-  /** The digests of keys, without their values. Undefined for a key that does not exist, or cannot be read. */
-  async readStates(keys: readonly NamedKey[]): Promise<readonly (SavedState | undefined)[]> {
-    const states = new Map<string, SavedState>();
-    await this.visit(keys, ({ line, index, digest, ttlMs, fieldTtls }) =>
-      states.set(`${line.db} ${line.key}`, { index, digest, ttlMs, fieldTtls }),
-    );
-    return keys.map(({ db, key }) => states.get(`${db} ${key.toString("latin1")}`));
-  }
-
-  /** Like `readStates` for one key, with the last line of its value. */
-  async readState(key: NamedKey): Promise<KeyState | undefined> {
-    let found: KeyState | undefined;
-    await this.visit([key], (state) => {
-      found = state;
-    });
-    return found;
-  }
-
-  private visit(keys: readonly NamedKey[], take: (state: KeyState) => void): Promise<void> {
-    const input = toInput(() => this.readPages(keys));
-    return visitKeyStates(input, this.context.signal, take);
-  }
 }
 
 /** The keys of an edit's copy. */
@@ -137,6 +86,10 @@ export class SavedKeys {
       saved.isCoveredByWatch &&= PLAIN_TYPES.has(state.line.type);
     });
     return saved;
+  }
+
+  get startedAt(): number {
+    return this.reads.startedAt;
   }
 
   find({ db, key }: NamedKey): SavedState | undefined {

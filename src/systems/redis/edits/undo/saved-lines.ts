@@ -4,6 +4,7 @@ import type { ImportInput } from "../../../../core/contract/transfer";
 import type { SavedEdit } from "../../../../core/contract/undo";
 import { damagedCopy } from "../../../kit/undo";
 import { formatElement, formatKeyLine, type KeyLine } from "../../transfer/key-line";
+import { toInput } from "../../transfer/key-reads";
 import { readKeyLines } from "../../transfer/read-key-lines";
 import { formatStreamEntry } from "../../transfer/stream-line";
 import { formatBytes } from "../../values/byte-text";
@@ -11,7 +12,6 @@ import { fromLatin1, listEntries } from "../../values/entries";
 import { shortestScore } from "../../values/entry-target";
 import { entryIdIn } from "../../values/stream-ids";
 import { fromBase64, type Note, type NotedEntry, type NoteOf, toBase64 } from "./notes";
-import { toInput } from "./saved-keys";
 
 /** A field, a member, an element or a stream's entry. See `readContent` for its content. */
 export interface EntryContent {

@@ -1,4 +1,5 @@
 // Shows what a copy has, reads the same data as it is now, and imports the copy under another name.
+
 import { type Address, root } from "../../../../core/address";
 import { utf8 } from "../../../../core/bytes";
 import { chunks } from "../../../../core/collections/chunks";
@@ -12,16 +13,17 @@ import type { EditDraft } from "../../../kit/edits";
 import { shownKey } from "../../../kit/keys/edited-key";
 import { askToAddSuffix, askToBringBack, nameInUse, nothingSaved, suggestOtherName } from "../../../kit/undo";
 import { textIn } from "../../client/replies";
+import { readTtls } from "../../keys/ask-each";
 import type { RedisEditContext } from "../../keys/edit-context";
 import type { NamedKey } from "../../keys/target";
 import { draftImport } from "../../transfer/import-keys";
+import { KeyReads, toInput } from "../../transfer/key-reads";
 import { formatBytes } from "../../values/byte-text";
 import { fromLatin1 } from "../../values/entries";
-import { createReader, readTtls } from "../context";
-import { readWholeContent } from "./entries";
+import { readWholeContent } from "../../values/stored-entry";
+import { createReader } from "../context";
 import { type KeyDocument, readKeyDocument } from "./key-document";
 import { fromBase64, type Note, type NoteOf, readNotes, toExpiry } from "./notes";
-import { KeyReads, toInput } from "./saved-keys";
 import { type EntryContent, listNotedEntries, openSavedLines, renameKeys, toEntryLines } from "./saved-lines";
 
 const SUFFIX = ":restored";

@@ -11,6 +11,7 @@ import { keyChanged } from "../../../kit/keys/edited-key";
 import type { RedisEditContext } from "../../keys/edit-context";
 import type { KeyTarget } from "../../keys/target";
 import { formatKeyLine } from "../../transfer/key-line";
+import { KeyReads, toInput } from "../../transfer/key-reads";
 import { visitKeyStates } from "../../transfer/key-states";
 import { readKeyLines } from "../../transfer/read-key-lines";
 import { formatStreamEntry, formatStreamState, type StreamEntry, type StreamState } from "../../transfer/stream-line";
@@ -19,10 +20,9 @@ import { entryIdIn } from "../../values/stream-ids";
 import { createReader } from "../context";
 import { countEntriesOf } from "../entry/edited-entry";
 import { undoOfEntries } from "./entries";
-import { warnOfNoRoom } from "./evictions";
+import { withRoomForecast } from "./evictions";
 import { LeftAlone } from "./left-alone";
 import { correctNote, fromBase64, type NotedEntry, type NoteOf } from "./notes";
-import { KeyReads, toInput } from "./saved-keys";
 import { swapKey, wroteMeanwhile } from "./swap-key";
 
 /** The undo has the whole stream in memory. */
@@ -105,7 +105,7 @@ export async function draftStreamEntries(
         ]
       : [],
     writes: [],
-    warnings: [...(await warnOfNoRoom(context, 1, planned.line.length)), ...planned.left.describe()],
+    ...(await withRoomForecast(context, { keys: 1, bytes: planned.line.length }, planned.left.describe())),
     detail: [],
     button: text("Undo"),
     async run(applying, _progress, copy) {

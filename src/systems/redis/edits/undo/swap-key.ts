@@ -11,15 +11,15 @@ import type { Command } from "../../allowed";
 import { textIn } from "../../client/replies";
 import type { RedisEditContext } from "../../keys/edit-context";
 import type { NamedKey } from "../../keys/target";
+import { commit, sendStep } from "../../transactions/transaction";
+import { KeyReads } from "../../transfer/key-reads";
 import type { KeyState } from "../../transfer/key-states";
 import { formatTimeLeft, TEMPORARY_TTL_MS } from "../../transfer/key-writer";
 import { runWrites } from "../../transfer/run-writes";
 import { createTemporaryNames } from "../../transfer/temporary-names";
 import { type LinesToWrite, writeLines } from "../../transfer/write-lines";
 import { fromLatin1 } from "../../values/entries";
-import { commit, sendStep } from "../commands";
 import { createReader } from "../context";
-import { KeyReads } from "./saved-keys";
 
 export interface Swap {
   readonly target: NamedKey;

@@ -1,4 +1,5 @@
 // Takes back the deletion, replacement or renaming of whole keys.
+
 import { isDeepStrictEqual } from "node:util";
 import type { ImportInput } from "../../../../core/contract/transfer";
 import type { UndoCopy } from "../../../../core/contract/undo";
@@ -12,15 +13,17 @@ import { damagedCopy } from "../../../kit/undo";
 import type { RedisEditContext } from "../../keys/edit-context";
 import { type KeyTarget, listDatabaseNames, type NamedKey } from "../../keys/target";
 import { formatElement, formatKeyLine, toLineType } from "../../transfer/key-line";
+import { toInput } from "../../transfer/key-reads";
 import { isSameTime, type KeyState, visitKeyStates } from "../../transfer/key-states";
 import { formatBytes } from "../../values/byte-text";
 import { shortestScore } from "../../values/entry-target";
 import { scoreText } from "../../values/json-text";
+import type { FieldTtls } from "../field-ttls";
 import type { Value } from "../value";
 import { LeftAlone } from "./left-alone";
 import { correctNote, fromBase64, type NoteOf, VOID, writeNote } from "./notes";
-import { hasExpired, type ListedKey, listSavedKeys, putBack, selectFree, warnOfReturn } from "./put-back";
-import { hasSavedValue, SavedKeys, toInput } from "./saved-keys";
+import { foreseeReturn, hasExpired, type ListedKey, listSavedKeys, putBack, selectFree } from "./put-back";
+import { hasSavedValue, SavedKeys } from "./saved-keys";
 import { readKeyNow, type Swap, swapKey } from "./swap-key";
 
 type Draft = EditDraft<RedisEditContext>;
@@ -50,7 +53,7 @@ export async function draftDeletedKeys(
     destroys: ONLY_ADDS,
     sideEffects: [],
     writes: [],
-    warnings: [...(await warnOfReturn(context, keys)), ...left.describe()],
+    ...(await foreseeReturn(context, keys, left.describe())),
     detail: [],
     button: text("Undo"),
     review: reviewNames(
@@ -69,32 +72,33 @@ export async function draftDeletedKeys(
 
 /**
  * Saves a key whose whole value is about to be replaced.
- * @param ttl its new time to live in milliseconds; absent: it keeps its own
+ * @param lives Its new time to live in milliseconds, without which it keeps its own, and those that its fields keep.
  */
 export async function saveReplaced(
   context: RedisEditContext,
   copy: UndoCopy,
   target: NamedKey,
   value: Value,
-  ttl?: number | "none",
+  { ttl, fieldTtls }: { readonly ttl?: number | "none"; readonly fieldTtls?: FieldTtls } = {},
 ): Promise<SavedKeys> {
   const saved = await SavedKeys.saveAll(context, copy, [target]);
   const old = saved.find(target);
   const expiresAt = ttl === "none" ? undefined : ttl === undefined ? old && saved.findExpiry(old) : Date.now() + ttl;
   const head = { db: undefined, key: "", type: toLineType(value.type), ttlMs: undefined };
-  await writeNote(copy, { kind: "replaced", line: formatKeyLine(head, formatValue(value)), expiresAt });
+  await writeNote(copy, { kind: "replaced", line: formatKeyLine(head, formatValue(value, fieldTtls)), expiresAt });
   return saved;
 }
 
-function formatValue(value: Value): string {
+function formatValue(value: Value, fieldTtls: FieldTtls = []): string {
   const latin1 = (bytes: Buffer) => bytes.toString("latin1");
+  const ttls = new Map(fieldTtls.map(([name, ms]) => [latin1(name), Math.max(1, ms)]));
   switch (value.type) {
     case "string":
       return formatBytes(latin1(value.bytes));
     case "ReJSON-RL":
       return formatBytes(latin1(Buffer.from(value.json)));
     case "hash":
-      return `[${value.fields.map(([name, content]) => formatElement("hash", [latin1(name), latin1(content)]))}]`;
+      return `[${value.fields.map(([name, content]) => formatElement("hash", [latin1(name), latin1(content)], ttls.get(latin1(name))))}]`;
     case "zset":
       return `[${value.members.map(([name, score]) => formatElement("zset", [latin1(name), shortestScore(scoreText(score))]))}]`;
     default:
@@ -119,7 +123,7 @@ export async function draftReplacedKey(undo: KeysUndo, note: NoteOf<"replaced">)
     destroys: oldValueLoss(text("Overwrites the current value.")),
     sideEffects: [],
     writes: [],
-    warnings: await warnOfReturn(context, [old]),
+    ...(await foreseeReturn(context, [old])),
     detail: [],
     button: text("Undo"),
     async run(applying, _progress, copy) {
@@ -156,7 +160,7 @@ export async function draftRenamedKey(undo: KeysUndo, note: NoteOf<"renamed">): 
     destroys: isBack ? obviousLoss(text("Overwrites the current value.")) : ONLY_ADDS,
     sideEffects: [],
     writes: [],
-    warnings: await warnOfReturn(context, [...free, replaced]),
+    ...(await foreseeReturn(context, [...free, replaced])),
     detail: [],
     button: text("Undo"),
     async run(applying, progress, copy) {

@@ -3,25 +3,31 @@
 // 1. WATCH a batch of keys, and then test each of them.
 // 2. Change those that pass in one transaction, which the server refuses if any watched key has changed since step 1.
 // 3. After a refusal, begin again with each half, so that a busy or forbidden key does not hold back the others.
-import { chunks } from "../../../../core/collections/chunks";
-import { Failure, isFailure } from "../../../../core/failure";
-import { text } from "../../../../core/text";
-import { endsAll, unsure } from "../../../kit/edits";
-import { shownKey } from "../../../kit/keys/edited-key";
-import type { Command } from "../../allowed";
-import { computeSlot } from "../../client/cluster";
-import { isCommandRefused } from "../../client/refusals";
-import type { Reply } from "../../client/replies";
-import type { RedisEditContext } from "../../keys/edit-context";
-import type { KeyTarget } from "../../keys/target";
-import { commit, MAX_ATTEMPTS, sendStep } from "../commands";
-import type { Verdict } from "./recheck";
+import { chunks } from "../../../core/collections/chunks";
+import { Failure, isFailure } from "../../../core/failure";
+import { text } from "../../../core/text";
+import { endsAll, unsure } from "../../kit/edits";
+import { shownKey } from "../../kit/keys/edited-key";
+import type { Command } from "../allowed";
+import { computeSlot } from "../client/cluster";
+import { isCommandRefused, isOutOfMemory } from "../client/refusals";
+import type { Reply } from "../client/replies";
+import type { RedisEditContext } from "../keys/edit-context";
+import type { NamedKey } from "../keys/target";
+import { commit, MAX_ATTEMPTS, sendStep } from "./transaction";
+
+export type Verdict = "matches" | "differs" | "gone";
+
+export interface WatchedKey extends NamedKey {
+  /** Another key of the same slot that the change needs. */
+  readonly companion?: Buffer;
+}
 
 /** "unaffected": the command returned 0. A failure without `unconfirmed` has changed nothing. */
 export type KeyResult = "changed" | "unaffected" | "differs" | "gone" | Failure;
 
 /** What keys must still meet at the write. */
-export interface KeyCheck<Key extends KeyTarget = KeyTarget> {
+export interface KeyCheck<Key extends WatchedKey> {
   /** The number of keys that are tested at the same time. */
   readonly batchSize: number;
   /** No write can change a name, so such a key needs no transaction, which would fail if it is busy. */
@@ -30,15 +36,23 @@ export interface KeyCheck<Key extends KeyTarget = KeyTarget> {
   test(keys: readonly Key[]): Promise<readonly (Verdict | Failure)[]>;
 }
 
-export interface CheckedChange<Key extends KeyTarget> extends KeyCheck<Key> {
-  /** Ways to change a key. The next is used if the server or the user lacks a command. */
-  readonly commands: readonly ((key: Key) => Command)[];
+export interface CheckedChange<Key extends WatchedKey> extends KeyCheck<Key> {
+  /**
+   * Ways to change a key. The next is used if the server or the user lacks a command. The last reply is the key's result.
+   * `isAtomic` is false if they are sent without a transaction, where one can fail after another has succeeded.
+   */
+  readonly commands: readonly ((key: Key, isAtomic: boolean) => readonly Command[])[];
   /** True: a transaction has one command for all its keys. Its response is their sum, so the test must show that each exists. */
   readonly joinsKeys?: boolean;
   /** True: the caller has done step 1 for the only key, and it has passed. */
   readonly isPrepared?: boolean;
-  /** True: keys are changed right after their test, without a transaction, so a write in between goes unnoticed. */
-  readonly isUnwatched?: boolean;
+  /**
+   * When keys get a transaction. Without one, they are changed right after their test, so a write in between goes unnoticed.
+   * - "always", the default: A key that cannot have one is left alone.
+   * - "ifPossible": Not if the server or the user lacks transactions, or the server is too full for one.
+   * - "unlessBusy": Like "ifPossible", and not for a key whose writers abort every transaction.
+   */
+  readonly watching?: "always" | "ifPossible" | "unlessBusy" | "never";
 }
 
 const MAX_UNCHECKED_BATCH = 500;
@@ -51,11 +65,13 @@ export const TOO_BUSY = new Failure({
   fix: text("Try again later, or search by name alone."),
 });
 
-export class CheckedWriter<Key extends KeyTarget> {
+export class CheckedWriter<Key extends WatchedKey> {
   /** Lacks the keys that were not reached. */
   readonly results = new Map<Key, KeyResult>();
   private commands: CheckedChange<Key>["commands"];
-  private hasFailed = false;
+  /** The failure after which no further key is tried. */
+  stoppedBy: Failure | undefined;
+  private isUnwatched: boolean;
   private isPrepared: boolean;
   /** Is never aborted: Cancel waits for the changes that are under way, so that their result is known. */
   private readonly sending = new AbortController().signal;
@@ -66,19 +82,19 @@ export class CheckedWriter<Key extends KeyTarget> {
   ) {
     this.commands = change.commands;
     this.isPrepared = change.isPrepared ?? false;
+    this.isUnwatched = change.watching === "never";
   }
 
   async writeAll(keys: readonly Key[], onBatch: (keys: number) => void): Promise<void> {
     const isCluster = this.context.opened.deployment.mode === "cluster";
     for (const [isUnchecked, own] of Map.groupBy(keys, this.change.passesByName)) {
-      if (isCluster && !isUnchecked && !this.change.isUnwatched) {
+      if (isCluster && !isUnchecked && !this.isUnwatched) {
         await this.writeInCluster(own, onBatch);
         continue;
       }
       for (const batch of splitByDatabase(own, isUnchecked ? MAX_UNCHECKED_BATCH : this.change.batchSize)) {
         if (this.isStopped) return;
         if (isUnchecked) await this.writeUnchecked(batch);
-        else if (this.change.isUnwatched) await this.writeUnwatched(batch);
         else await this.write(batch);
         onBatch(batch.length);
       }
@@ -123,7 +139,7 @@ export class CheckedWriter<Key extends KeyTarget> {
   ): Promise<boolean> {
     const onEach = <T>(step: (writer: RedisEditContext, keys: readonly Key[]) => Promise<T>) =>
       Promise.all(batches.map((keys, at) => step(writers[at] as RedisEditContext, keys).catch(requireFailure)));
-    if ((await onEach(watchKeys)).some(isFailure)) return false;
+    if (this.isUnwatched || (await onEach(watchKeys)).some(isFailure)) return false;
     if (isFailure(await this.test(batches.flat()).catch(requireFailure))) return false;
     const attempts = await onEach((writer, keys) => this.commitPassed(writer, keys));
     for (const [at, keys] of batches.entries()) await this.settle(keys, attempts[at] ?? false, MAX_ATTEMPTS);
@@ -135,25 +151,30 @@ export class CheckedWriter<Key extends KeyTarget> {
     const passed = keys.filter((key) => !this.results.has(key));
     if (this.context.signal.aborted) return;
     if (!failure) return this.writeUnchecked(passed);
-    this.hasFailed = true;
+    this.stoppedBy = failure;
     for (const key of passed) this.results.set(key, failure);
   }
 
   private async writeUnchecked(keys: readonly Key[]): Promise<void> {
     const [[first], [toCommand, ...fallbacks]] = [keys, this.commands];
     if (!first || !toCommand) return;
-    const commands = keys.map((one) => ({ key: one.key, command: toCommand(one) }));
+    const own = keys.map((one) => toCommand(one, false).map((command) => ({ key: one.key, command })));
     const outcomes = await this.context.opened.deployment
-      .batch(first.db, commands, this.sending)
-      .catch((error: unknown) => keys.map(() => requireFailure(error)));
+      .batch(first.db, own.flat(), this.sending)
+      .catch((error: unknown) => own.flat().map(() => requireFailure(error)));
+    let next = 0;
     const refused: Key[] = [];
     for (const [at, key] of keys.entries()) {
-      const outcome = outcomes[at];
-      if (!isFailure(outcome)) this.results.set(key, toResult(outcome));
+      const replies = outcomes.slice(next, next + (own[at]?.length ?? 0));
+      next += replies.length;
+      const outcome = replies.at(-1);
+      const earlier = replies.find(isFailure);
+      if (!isFailure(outcome))
+        this.results.set(key, earlier ? new Failure({ ...earlier, unconfirmed: true }) : toResult(outcome));
       else if (fallbacks.length && isCommandRefused(outcome)) refused.push(key);
       else {
         this.results.set(key, unsure(outcome, shownKey(first.key)));
-        this.hasFailed ||= endsAll(outcome) || isCommandRefused(outcome);
+        if (endsAll(outcome) || isCommandRefused(outcome)) this.stoppedBy ??= outcome;
       }
     }
     if (refused.length) this.commands = fallbacks;
@@ -161,11 +182,12 @@ export class CheckedWriter<Key extends KeyTarget> {
   }
 
   private get isStopped(): boolean {
-    return this.hasFailed || this.context.signal.aborted;
+    return this.stoppedBy !== undefined || this.context.signal.aborted;
   }
 
   private async write(keys: readonly Key[], attempts = MAX_ATTEMPTS): Promise<void> {
     if (this.isStopped) return;
+    if (this.isUnwatched) return this.writeUnwatched(keys);
     await this.settle(keys, await this.attempt(keys).catch(requireFailure), attempts);
   }
 
@@ -174,11 +196,16 @@ export class CheckedWriter<Key extends KeyTarget> {
     const rest = keys.filter((key) => !this.results.has(key));
     if (result === true) return;
     if (result && !result.unconfirmed && this.context.signal.aborted) return;
-    if (result && (result.unconfirmed || endsAll(result) || isCommandRefused(result))) {
-      this.hasFailed = true;
+    const { watching = "always" } = this.change;
+    if (result && watching !== "always" && !result.unconfirmed && (isCommandRefused(result) || isOutOfMemory(result))) {
+      this.isUnwatched = true;
+      await this.writeUnwatched(rest);
+    } else if (result && (result.unconfirmed || endsAll(result) || isCommandRefused(result))) {
+      this.stoppedBy = result;
       for (const key of rest) this.results.set(key, result);
     } else if (keys.length > 1) for (const half of chunks(rest, Math.ceil(keys.length / 2))) await this.write(half);
     else if (!result && attempts > 1) await this.write(rest, attempts - 1);
+    else if (!result && watching === "unlessBusy") await this.writeUnwatched(rest);
     else for (const key of rest) this.results.set(key, result || TOO_BUSY);
   }
 
@@ -210,19 +237,23 @@ export class CheckedWriter<Key extends KeyTarget> {
     if (!first || !toCommand) return true;
     const passed = keys.filter((key) => !results.has(key));
     const { joinsKeys } = this.change;
-    const commands = joinsKeys
-      ? passed.slice(0, 1).map((one): Command => [toCommand(one)[0], ...passed.map(({ key }) => key)])
-      : passed.map((key) => toCommand(key));
+    const own = passed.map((key) => toCommand(key, true));
+    const [name = ""] = own[0]?.[0] ?? [];
+    const commands = joinsKeys && name ? [[name, ...passed.map(({ key }) => key)] as const] : own.flat();
     if (context.signal.aborted) return false;
     try {
       // An empty transaction ends the WATCH.
       const replies = await commit({ ...context, signal: this.sending }, first.db, first.key, commands);
       if (!replies) return !passed.length;
-      for (const [at, key] of passed.entries()) results.set(key, joinsKeys ? "changed" : toResult(replies[at]));
+      let last = -1;
+      for (const [at, key] of passed.entries()) {
+        last += own[at]?.length ?? 0;
+        results.set(key, joinsKeys ? "changed" : toResult(replies[last]));
+      }
       return true;
     } catch (error) {
       const refused = isFailure(error) && isCommandRefused(error) ? error.message.toUpperCase() : "";
-      if (!fallbacks.length || !refused.includes(toCommand(first)[0])) throw error;
+      if (!fallbacks.length || !name || !refused.includes(name)) throw error;
       this.commands = fallbacks;
       return false;
     }
@@ -230,12 +261,16 @@ export class CheckedWriter<Key extends KeyTarget> {
 }
 
 /** The keys must have the same database and slot. */
-export async function watchKeys(context: RedisEditContext, keys: readonly KeyTarget[]): Promise<void> {
+export async function watchKeys(context: RedisEditContext, keys: readonly WatchedKey[]): Promise<void> {
   const [first] = keys;
-  if (first) await sendStep(context, first.db, first.key, ["WATCH", ...keys.map(({ key }) => key)]);
+  if (first)
+    await sendStep(context, first.db, first.key, [
+      "WATCH",
+      ...keys.flatMap(({ key, companion }) => (companion ? [key, companion] : [key])),
+    ]);
 }
 
-const splitByDatabase = <Key extends KeyTarget>(keys: readonly Key[], size: number): (readonly Key[])[] =>
+const splitByDatabase = <Key extends WatchedKey>(keys: readonly Key[], size: number): (readonly Key[])[] =>
   [...Map.groupBy(keys, ({ db }) => db).values()].flatMap((own) => chunks(own, size));
 
 /** The first batches that together have at most `maxKeys` keys. */
