@@ -1,14 +1,11 @@
 import { type Address, shownPath } from "../../../core/address";
 import type { ImportInput, ImportOptions } from "../../../core/contract/transfer";
-import { Failure } from "../../../core/failure";
 import { plural, type Text, text } from "../../../core/text";
 import { quantity } from "../../../core/wording/quantity";
 import { type CheckedDraft, invalid } from "../../kit/edits";
 import { DigestMap, digestValue } from "../../kit/transfer/digest-map";
 import { badLine } from "../../kit/transfer/lines";
 import { NumberList } from "../../kit/transfer/number-list";
-import { foreignResumePoint, LOOSE_POSITION } from "../../kit/transfer/resume";
-import { sortFields } from "../bson/sort-fields";
 import type { MongodbEditContext } from "../edits/changes";
 import { nameList } from "../edits/fields";
 import { ADD, BatchWriter, SKIP } from "./batch-writer";
@@ -49,7 +46,7 @@ export async function draftImport(
     destinations: new Destinations(),
   };
   const { target, destinations } = job;
-  const { decisions, items, tags, isLooselyResumed } = await checkDocuments(context, job);
+  const { decisions, items, tags } = await checkDocuments(context, job);
   const total = destinations.sum("added", "replaced");
   const skipped = items - total;
   const { generated, prepare } = ids;
@@ -70,7 +67,6 @@ export async function draftImport(
     question,
     sideEffects: [
       ...warnings,
-      ...(isLooselyResumed ? [LOOSE_POSITION] : []),
       ...effects.sideEffects,
       ...(generated
         ? [text("Generates an _id for {0}, which another import would add again.", quantity(generated, "documents"))]
@@ -141,7 +137,6 @@ class DocumentCheck {
   items = 0;
   /** Names that look like types of Extended JSON, but are none. */
   readonly tags = new Set<string>();
-  isLooselyResumed = false;
   /** The line of each document, by its collection and `_id`. */
   private readonly lines = new DigestMap();
 
@@ -164,31 +159,12 @@ class DocumentCheck {
       destination.noteWrite(document, "added");
       return;
     }
-    this.checkLoosePosition(item, stored);
     if (!this.job.replace || stored.equals(document)) return;
     this.decisions.set(index, digestValue(stored));
     destination.noteWrite(document, "replaced");
     destination.noteRemoval(stored);
   }
-
-  /** A loose position does not prove that the file is the same, so what was imported must equal its line. */
-  private checkLoosePosition({ id, document, line }: InputDocument, stored: Buffer): void {
-    const { ids } = this.job;
-    if (!ids.isLoose || !ids.isGenerated(id)) return;
-    // A time series returns the fields in another order.
-    if (!stored.equals(document) && !sortFields(stored).equals(sortFields(document))) throw unprovenPosition(line);
-    this.isLooselyResumed = true;
-  }
 }
-
-const unprovenPosition = (line: number): Failure =>
-  new Failure({
-    ...foreignResumePoint(),
-    why: text("The document that was imported for line {0} differs from that line.", `${line}`),
-    fix: text(
-      "Import another file without --resume-at. If it is the same file and the document has changed since, first remove the lines that were imported.",
-    ),
-  });
 
 function assertWritable({ title, type, isInternal }: Destination, replace: boolean): void {
   if (isInternal) throw invalid(text("{0} belongs to the server, so nothing is imported into it.", title));

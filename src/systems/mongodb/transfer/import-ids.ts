@@ -17,8 +17,6 @@ export class ImportIds {
   generated = 0;
   /** The position to resume at: the prefix, and a checksum of it and the file. */
   readonly position: string;
-  /** true: resumed at a position of release 0.4.0, which is only the prefix and so fits any file */
-  readonly isLoose: boolean;
   /** the time and four random bytes, in hex */
   private readonly prefix: string;
 
@@ -27,12 +25,7 @@ export class ImportIds {
       throw unusable(resumeAt, text("Use the value from the report of the stopped import."));
     this.prefix = resumeAt?.slice(0, 16) ?? newObjectId().bytes.toString("hex", 0, 8);
     this.position = `${this.prefix}_${crc32(this.prefix, checksum).toString(36)}`;
-    this.isLoose = resumeAt === this.prefix;
-    if (resumeAt !== undefined && resumeAt !== this.position && !this.isLoose) throw foreignResumePoint();
-  }
-
-  isGenerated({ type, bytes }: BsonValue): boolean {
-    return type === TYPE.objectId && bytes.toString("hex", 0, 8) === this.prefix;
+    if (resumeAt !== undefined && resumeAt !== this.position) throw foreignResumePoint();
   }
 
   /** The document as the server would store it: with its `_id` first. */

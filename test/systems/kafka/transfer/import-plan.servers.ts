@@ -91,22 +91,19 @@ describe("what an import into a topic foresees", () => {
     const resumeAt = /--resume-at (\S+)/.exec(told(await plan.apply(() => stop.abort(), stop.signal)).join(" "))?.[1];
     await assert.rejects(editor.planImport(listValues("feb", 200).join("\n"), topic, { resumeAt }), /does not belong/);
     const rest = await editor.planImport(listValues("jan", 200).join("\n"), topic, { resumeAt });
-    assert.doesNotMatch(planned(rest), /older version/);
     await apply(rest);
     assert.deepEqual(await client.values(topic), listValues("jan", 200));
   });
 
-  it("takes a position of release 0.4.0, and says that it may be that of another file", async () => {
+  it("refuses a position of release 0.4.0, which also fits another file", async () => {
     const topic = await newTopic("released");
     const described = await tools.tool("TopicCommand", ["--describe", "--topic", topic]);
     // As that release computes it: FNV-1a of each record's partition, size and time, then the topic, then the counts.
     let digest = 0;
     for (const value of [1, 4, 0, 1, 4, 0, 1, 4, 0]) digest = Math.imul(digest ^ value, 0x01000193);
     digest = crc32(`${topic} ${/TopicId: (\S+)/.exec(described)?.[1]}`, digest >>> 0);
-    const plan = await editor.planImport("a\nb\nc", topic, { resumeAt: `${crc32("2-0", digest).toString(36)}_2-0` });
-    assert.match(planned(plan), /older version, and does not identify its file/);
-    await apply(plan);
-    assert.deepEqual(await client.values(topic), ["c"]);
+    const resumeAt = `${crc32("2-0", digest).toString(36)}_2-0`;
+    await assert.rejects(editor.planImport("a\nb\nc", topic, { resumeAt }), /does not belong/);
   });
 
   it("tells positions from which a killed import loses nothing, and repeats no more than it says", async () => {

@@ -1,7 +1,7 @@
 // @needs own:mongodb @reuse:mongodb
 
 import assert from "node:assert/strict";
-import { MongoClient, ObjectId } from "mongodb";
+import { MongoClient } from "mongodb";
 import type { OwnNeighbour } from "../../../../dev/servers/neighbours/neighbour";
 import { child, root } from "../../../../src/core/address";
 import type { ImportOptions } from "../../../../src/core/contract/transfer";
@@ -9,7 +9,7 @@ import { inEnglish } from "../../../../src/core/text";
 import { planImport } from "../../../../src/observer/edits/transfer/plan-import";
 import type { Observer } from "../../../../src/observer/observer";
 import { createPlainObserver } from "../../../../src/observer/plain-host";
-import { planned, told } from "../../../support/editor";
+import { told } from "../../../support/editor";
 import { applyPlan, useExportFiles } from "../../../support/export-files";
 import { reuseServer } from "../../../support/reused-servers";
 import { NEVER } from "../../../support/session";
@@ -61,16 +61,6 @@ describeMongodb("resuming an import of documents without an _id", () => {
     assert.deepEqual(await stored("new"), listDocuments("jan").with(0, { nth: 0, month: "changed" }));
   });
 
-  it("takes a position of release 0.4.0 only if the imported documents are those of the file", async () => {
-    const resumeAt = "6b33a1c0deadbeef";
-    const toId = (nth: number) => new ObjectId(resumeAt + nth.toString(16).padStart(8, "0"));
-    const imported = listDocuments("jan").slice(0, 1_000);
-    await collection("old").insertMany(imported.map((document, nth) => ({ _id: toId(nth), ...document })));
-    for (const replace of [false, true])
-      await assert.rejects(plan("old", listDocuments("feb"), { resumeAt, replace }), /does not belong.*line 1 differs/);
-    const rest = await plan("old", listDocuments("jan"), { resumeAt });
-    assert.match(planned(rest), /older version, and does not identify its file/);
-    await applyPlan(rest);
-    assert.deepEqual(await stored("old"), listDocuments("jan"));
-  });
+  it("refuses a position that does not identify its file", () =>
+    assert.rejects(plan("old", listDocuments("jan"), { resumeAt: "6b33a1c0deadbeef" }), /does not belong/));
 });

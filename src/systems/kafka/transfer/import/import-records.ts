@@ -6,7 +6,7 @@ import { asRoutine } from "../../../../core/edits/routine";
 import { count, plural, type Text, text, verbatim } from "../../../../core/text";
 import { portion } from "../../../../core/wording/quantity";
 import { type CheckedDraft, type DraftOutcome, invalid, Meter, reviewList } from "../../../kit/edits";
-import { foreignResumePoint, LOOSE_POSITION } from "../../../kit/transfer/resume";
+import { foreignResumePoint } from "../../../kit/transfer/resume";
 import { addressIn } from "../../call-context";
 import { type KafkaEditContext, type KafkaEditOptions, withEditContext } from "../../edits/context";
 import { compactionLoss } from "../../edits/produce/compaction";
@@ -47,11 +47,11 @@ export async function draftImport(
   const file = await openRecordFile(input, { target: chosen, openTopic, seed }, options, signal);
   const { topics, digest: outline, aborted, routes } = await checkFile(context, file, router);
   const digest = crc32(`${input.checksum}`, outline >>> 0);
-  const isResumedBy = (wanted: number) =>
-    options.resumeAt === formatResumePoint(wanted, router.listProgress(), file.seed);
-  // Release 0.4.0 left the content out, so its positions also fit another file with records of the same sizes.
-  const isLooselyResumed = isResumedBy(outline);
-  if (options.resumeAt !== undefined && !isResumedBy(digest) && !isLooselyResumed) throw foreignResumePoint();
+  if (
+    options.resumeAt !== undefined &&
+    options.resumeAt !== formatResumePoint(digest, router.listProgress(), file.seed)
+  )
+    throw foreignResumePoint();
   const sideEffects: Text[] = aborted
     ? [
         plural(
@@ -65,7 +65,6 @@ export async function draftImport(
   if (!first)
     throw invalid(text("There are no records to send."), sideEffects[0] ?? input.summary?.gaps.map(verbatim)[0]);
   if (options.replace) sideEffects.push(text("Records cannot be replaced, so these are added."));
-  if (isLooselyResumed) sideEffects.push(LOOSE_POSITION);
   sideEffects.push(...file.describe());
   for (const topic of topics) sideEffects.push(...(await topic.describe(file.isEncoded)));
   sideEffects.push(
