@@ -238,7 +238,7 @@ const TABLE = {
       "as FORMAT": "commands or export (Redis); lines, json, values, kcat or records; documents or export",
       replace: "replace existing keys and documents instead of skipping them",
       "new-timestamps": "give records the time of the import",
-      "allow-expiry": "keep the times of records that retention will delete at once",
+      "allow-expiry": "write even if the topic's retention then deletes records at once",
       "allow-evictions": "write even if a full Redis evicts other keys for it",
       "resume-at POSITION": "continue where the report of a stopped import says",
       "profiles FILE": CONNECTION["profiles FILE"],

@@ -178,6 +178,22 @@ describe("exporting, importing and copying", () => {
     assert.deepEqual(await tools.offsets(topic, -1), { [`${topic}:0`]: "1" });
   });
 
+  it("offers new timestamps first for records that would expire, and keeps those of the others", async () => {
+    const topic = "transfer-host-expired";
+    await tools.createTopics({ topic, numPartitions: 1 });
+    mock.method(window, "createQuickPick", () => createAnsweredBox(topic));
+    const recent = Date.now() - 3_600_000;
+    const toLine = (ts: number) => JSON.stringify({ topic, partition: 0, offset: 1, ts, key: null, payload: "x" });
+    writeFileSync(file, [1_700_000_000_000, recent].map(toLine).join("\n"));
+    choices = ["Use New Timestamps…", "Import"];
+    const node = { kind: "kafka.topic", address: child(root("transfer", "kafka"), "topics", topic) };
+    await commands.executeCommand("clusterObserver.kafka.importItems", { type: "node", node });
+    const args = ["--topic", topic, "--partition", "0", "--offset", "0", "--max-messages", "2"];
+    const read = await tools.tool("consumer.ConsoleConsumer", [...args, "--property", "print.timestamp=true"]);
+    const [first = 0, second] = [...read.matchAll(/CreateTime:(\d+)/g)].map(([, time]) => Number(time));
+    assert.deepEqual([first > recent, second], [true, recent]);
+  });
+
   it("refuses to copy keys onto themselves", async () => {
     await run("copyTo", buildRow("redis.database", "14"));
     assert.match(messages.join(), /already in transfer › redis › db14/);

@@ -252,6 +252,8 @@ export interface EditPlan {
   readonly server?: string;
   /** True if an import skips existing items, which the option `replace` would overwrite. */
   readonly skipsExisting?: boolean;
+  /** True if an import has records older than the retention, which the option `newTimestamps` would keep. */
+  readonly hasExpiredRecords?: boolean;
   /** A list that “Show Details” opens as a document, such as the matching keys or the new offsets. */
   readonly review?: {
     readonly title: Text;

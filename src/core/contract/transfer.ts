@@ -91,8 +91,11 @@ export interface ImportOptions {
   readonly resumeAt?: string;
   /** Receives advice on continuing after a crash, before each write that the previous advice does not cover. */
   readonly onResumable?: (advice: Text) => void;
-  /** True to give records the time of the import instead of their own. */
-  readonly newTimestamps?: boolean;
+  /**
+   * True to give records the time of the import instead of their own. With "expired", only those get it that are older
+   * than the topic's retention.
+   */
+  readonly newTimestamps?: boolean | "expired";
   /** Runs before a record is refused for its timestamp, which `newTimestamps` would avoid. */
   readonly onRejectedTimestamp?: () => void;
   /** Marks the input as the text of a records file in an editor, which no command can read again. */

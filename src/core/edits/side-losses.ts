@@ -20,8 +20,8 @@ const CHOICES: Readonly<Record<SideLossKind, SideLossChoice>> = {
   },
   expiry: {
     label: (button) => text("{0} and Let Them Expire", button),
-    fix: advise(text("Use new timestamps, or choose to let them expire."), {
-      outside: "Add --new-timestamps to keep them, or --allow-expiry to write them with their own times.",
+    fix: advise(text("Give old records new timestamps, raise the retention, or choose to let them expire."), {
+      outside: "Add --new-timestamps for old records, raise the retention, or add --allow-expiry to let them expire.",
     }),
   },
   openFiles: {

@@ -9,13 +9,15 @@ export type TransferAttempt<T> = (options: ImportOptions, offer: (plan: EditPlan
 
 /**
  * Runs a copy or an import without asking for options first: existing items are skipped, and records keep their
- * timestamps. Where the other choice makes a difference, it is a button that starts a second attempt.
+ * timestamps. Where the other choice makes a difference, it is a button that starts a second attempt. If
+ * some records would expire at once, only these get new timestamps.
  */
 export async function offerOptions<T>(system: string, attempt: TransferAttempt<T>): Promise<T | undefined> {
   const areRecords = findSystem(system)?.transfer?.areRecords;
   const title = areRecords ? l10n.t("Use New Timestamps…") : l10n.t("Replace Existing…");
   let isChosen = false;
   let isRejected = false;
+  let hasExpired = false;
   const other: Action = {
     title,
     async run() {
@@ -26,13 +28,14 @@ export async function offerOptions<T>(system: string, attempt: TransferAttempt<T
     isRejected = true;
   };
   try {
-    const result = await attempt({ onRejectedTimestamp }, (plan) =>
-      areRecords || plan.skipsExisting ? other : undefined,
-    );
+    const result = await attempt({ onRejectedTimestamp }, (plan) => {
+      hasExpired = plan.hasExpiredRecords === true;
+      return areRecords || plan.skipsExisting ? other : undefined;
+    });
     if (!isChosen) return result;
   } catch (error) {
     if (!isRejected) throw error;
     if (!(await confirm(l10n.t("Nothing was imported."), explain(error), title))) return undefined;
   }
-  return attempt(areRecords ? { newTimestamps: true } : { replace: true }, () => undefined);
+  return attempt(areRecords ? { newTimestamps: hasExpired ? "expired" : true } : { replace: true }, () => undefined);
 }

@@ -3,8 +3,11 @@
 import assert from "node:assert/strict";
 import { crc32 } from "node:zlib";
 import { servers } from "../../../../dev/servers/shared";
+import { requireAccepted } from "../../../../src/core/edits/side-losses";
 import { inEnglish } from "../../../../src/core/text";
+import { DAY_MS } from "../../../../src/core/time-units";
 import { planned, told } from "../../../support/editor";
+import { NEVER } from "../../../support/session";
 import { apply, Editor, toExport } from "../edits/editor";
 import { Librdkafka } from "../librdkafka";
 import { at } from "../opened";
@@ -45,6 +48,43 @@ describe("what an import into a topic foresees", () => {
     );
     assert.doesNotMatch(planned(await editor.planImport(file, expiring, { newTimestamps: true })), /in the future/);
     assert.doesNotMatch(planned(await editor.planImport(file, endless)), /in the future/);
+  });
+
+  it("writes records that retention would delete at once only if that is chosen, or with new timestamps", async () => {
+    const topic = await newTopic("expired");
+    const [started, old, recent] = [Date.now(), Date.now() - 30 * DAY_MS, Date.now() - DAY_MS];
+    const file = toExport([old, recent].map((timestamp) => ({ timestamp, value: "v" })));
+    const plan = await editor.planImport(file, topic);
+    assert.throws(() => requireAccepted(plan.sideLosses), /1 record is older than the retention of 7 d/);
+    assert.equal(plan.hasExpiredRecords, true);
+    const renewing = await editor.planImport(file, topic, { newTimestamps: "expired" });
+    assert.deepEqual(renewing.sideLosses, []);
+    assert.match(planned(renewing), /1 record gets the time of the import/);
+    await apply(renewing);
+    const [first = 0, second] = (await client.read(topic)).map(({ timestamp }) => Number(timestamp));
+    assert.deepEqual([first >= started, second], [true, recent]);
+    for (const config of [{ "retention.ms": "-1" }, { "message.timestamp.type": "LogAppendTime" }] as const)
+      assert.deepEqual((await editor.planImport(file, await newTopic("kept", 1, config))).sideLosses, []);
+  });
+
+  it("takes records that push a partition beyond retention.bytes for a loss, but not its usual turnover", async () => {
+    const topic = await newTopic("full", 1, { "retention.bytes": "100000" });
+    const listLosses = async (bytes: number) =>
+      (await editor.planImport("v".repeat(bytes), topic)).sideLosses?.map(({ kind }) => kind);
+    assert.deepEqual([await listLosses(60_000), await listLosses(120_000)], [[], ["expiry"]]);
+    await tools.produce(topic, [{ value: "v".repeat(120_000) }]);
+    assert.deepEqual([await listLosses(100), await listLosses(60_000)], [[], ["expiry"]]);
+  });
+
+  it("takes a retention that deletes stored records for a loss that must be chosen", async () => {
+    const topic = await newTopic("shorter");
+    await tools.produce(topic, [{ value: "v", timestamp: `${Date.now() - 2 * DAY_MS}` }]);
+    const listLosses = async (value: string) => {
+      const answers = { setting: "retention.ms", "retention.ms": value };
+      const { sideLosses } = await editor.edits.plan("changeConfig", [at("topics", topic)], answers, NEVER);
+      return sideLosses?.map(({ kind }) => kind);
+    };
+    assert.deepEqual([await listLosses("3 d"), await listLosses("1 d")], [[], ["expiry"]]);
   });
 
   it("checks the size of a record in the codec of the topic", async () => {

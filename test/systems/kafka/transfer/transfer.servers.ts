@@ -237,10 +237,7 @@ describe("export and import of records", () => {
         new RegExp(`Line 3 .*${why}`),
       );
     const file = toExport([good]);
-    assert.match(
-      planned(await editor.planImport(file, topic)),
-      /overwrites up to 1 .*older than the retention.*retention\.bytes/,
-    );
+    assert.match(planned(await editor.planImport(file, topic)), /older than the retention/);
     const stamped = await newTopic("stamped", 1, { "message.timestamp.type": "LogAppendTime" });
     assert.match(planned(await editor.planImport(file, stamped)), /broker replaces the timestamps/);
     const renewed = await editor.planImport(file, topic, { newTimestamps: true });

@@ -90,13 +90,14 @@ export async function draftSetting(
   const before = toConfig(settings);
   const after = new Map(before).set(name, value ?? setting.inherited);
   const shownValue = describeSetting(name, after.get(name));
+  const losses = await configLoss(context, topic, name, before, after);
   const reset =
     setting.inherited === undefined
       ? text("Reset {0} of {1} to the default, which is unknown?", name, topic.name)
       : text("Reset {0} of {1} to the default, {2}?", name, topic.name, shownValue);
   return {
     question: value === null ? reset : text("Set {0} of {1} to {2}?", name, topic.name, shownValue),
-    destroys: await configLoss(context, topic, name, before, after),
+    ...losses,
     sideEffects: [
       ...(CLEANUP_SETTINGS.includes(name) ? await describeOwners(context, [topic.name]) : []),
       ...(await describeProducerEffects(context, topic, name, before, after)),

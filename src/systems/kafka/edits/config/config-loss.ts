@@ -1,4 +1,4 @@
-import type { Loss } from "../../../../core/contract/edit";
+import type { EditPlan } from "../../../../core/contract/edit";
 import { knownLoss, unknownLoss } from "../../../../core/edits/edit-plan";
 import { isFailure, orFailure } from "../../../../core/failure";
 import { count, joinSentences, plural, size, type Text, text } from "../../../../core/text";
@@ -30,6 +30,8 @@ interface Effect {
   readonly what: readonly Text[];
   /** why the amount is unknown */
   readonly unknown?: Text;
+  /** True if records that the topic has now are already beyond the new limit. */
+  readonly deletesNow?: boolean;
 }
 
 /** What Kafka deletes after the setting `name` has changed, and would have kept before. */
@@ -39,9 +41,11 @@ export async function configLoss(
   name: string,
   before: Config,
   after: Config,
-): Promise<Loss> {
+): Promise<Pick<EditPlan, "destroys" | "sideLosses">> {
   if (after.get(name) === undefined && [...CLEANUP_SETTINGS, ...COMPACTION_SETTINGS].includes(name))
-    return unknownLoss(text("The default may delete records."), text("The broker does not report the default."));
+    return {
+      destroys: unknownLoss(text("The default may delete records."), text("The broker does not report the default.")),
+    };
   const [was, is] = [readPolicy(before), readPolicy(after)];
   const lowered = (setting: string): bigint | undefined => {
     const [old, limit] = [readRetentionLimit(before, setting), readRetentionLimit(after, setting)];
@@ -64,7 +68,11 @@ export async function configLoss(
     });
   const what = effects.flatMap((effect) => effect.what);
   const why = effects.flatMap(({ unknown }) => unknown ?? []);
-  return why.length ? unknownLoss(what.reduce(joinSentences), why.reduce(joinSentences)) : knownLoss(...what);
+  const expiry = text("{0} has records beyond the new retention, which Kafka may delete within minutes.", topic.name);
+  return {
+    destroys: why.length ? unknownLoss(what.reduce(joinSentences), why.reduce(joinSentences)) : knownLoss(...what),
+    sideLosses: effects.some(({ deletesNow }) => deletesNow) ? [{ kind: "expiry", what: expiry }] : [],
+  };
 }
 
 const DEPENDS_ON_KEYS = text("It depends on how often keys repeat.");
@@ -95,7 +103,7 @@ async function byAge(context: KafkaEditContext, topic: Topic, maxAge: bigint): P
     count(deleted),
     count(stored),
   );
-  return { what: [amount, ...unreadTexts(cuts, await topicGroups(context, [topic.name]))] };
+  return { what: [amount, ...unreadTexts(cuts, await topicGroups(context, [topic.name]))], deletesNow: true };
 }
 
 async function bySize(context: KafkaEditContext, topic: Topic, maxBytes: bigint, isRemote: boolean): Promise<Effect> {
@@ -113,7 +121,7 @@ async function bySize(context: KafkaEditContext, topic: Topic, maxBytes: bigint,
   const amount = excess
     ? text("Already over the limit: {0} of {1}.", size(excess), size(stored))
     : text("No partition exceeds it now.");
-  return { what: [joinSentences(rule, amount)] };
+  return { what: [joinSentences(rule, amount)], deletesNow: excess > 0n };
 }
 
 async function byCompaction(context: KafkaEditContext, topic: Topic): Promise<Effect> {

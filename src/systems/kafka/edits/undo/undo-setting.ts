@@ -34,7 +34,7 @@ export async function draftSettingUndo(
   const { run, ...draft } = await draftSetting(context, { topic, settings, setting, value: before });
   const current = toConfig(settings);
   const earlier = new Map(current).set(name, before ?? setting.inherited);
-  const lossOfEdit = await configLoss(context, topic, name, earlier, current);
+  const { destroys: lossOfEdit } = await configLoss(context, topic, name, earlier, current);
   const warnings =
     lossOfEdit.kind === "nothing" ? [] : [text("Any records that Kafka has deleted since the edit do not come back.")];
   return {

@@ -21,7 +21,7 @@ import { type Lane, Router } from "./router";
 import type { TopicCheck } from "./topic-check";
 
 /** What planning has found out. It also holds for the rest of an interrupted import. */
-interface PlannedImport extends Pick<EditPlan, "destroys" | "sideEffects"> {
+interface PlannedImport extends Pick<EditPlan, "destroys" | "sideEffects" | "sideLosses"> {
   readonly session: KafkaEditOptions;
   readonly file: RecordFile;
   readonly router: Router;
@@ -76,8 +76,10 @@ export async function draftImport(
   const destroys = compactionLoss(
     topics.map(({ name, keys, destination }) => ({ topic: name, keys, compacted: destination.limits.isCompacted })),
   );
+  const sideLosses = (await Promise.all(topics.map(({ retention }) => retention.predictLosses(context)))).flat();
   return {
-    ...buildDraft({ session, file, router, digest, destroys, sideEffects }),
+    ...buildDraft({ session, file, router, digest, destroys, sideEffects, sideLosses }),
+    hasExpiredRecords: topics.some(({ retention }) => retention.expired > 0),
     ...(routes.length === 1 && { question: text("Send {0} again?", routes[0]?.[0] ?? "") }),
     writes: countUnsent(router.lanes) === 1 ? await first.buildPreviews() : await previewGenerated(file, first),
     review: reviewList(
@@ -107,12 +109,13 @@ const countUnsent = (lanes: readonly Lane[]): number =>
   lanes.reduce((sum, { total, passed }) => sum + total - passed, 0);
 
 function buildDraft(plan: PlannedImport): CheckedDraft<KafkaEditContext> {
-  const { router, destroys, sideEffects } = plan;
+  const { router, destroys, sideEffects, sideLosses } = plan;
   const [question, button] = wordQuestion(router.options, countUnsent(router.lanes));
   return {
     question,
     button,
     destroys,
+    sideLosses,
     undo: NO_UNDO_OF_RECORDS,
     sideEffects,
     writes: [],
@@ -139,7 +142,7 @@ function* describeWrites({ router, file }: PlannedImport): Generator<Text> {
   if (passed) yield plural(passed, "Skips 1 record that was sent before.", "Skips {0} records that were sent before.");
   if (sendAgain?.returnsAs === "firstAttempt") yield text("Retry and error headers are removed.");
   if (!file.isEncoded)
-    yield newTimestamps
+    yield newTimestamps === true
       ? text("The copies get new offsets and timestamps, and belong to no transaction.")
       : text("The copies get new offsets, and belong to no transaction.");
   yield asRoutine(

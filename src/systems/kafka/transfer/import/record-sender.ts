@@ -104,7 +104,8 @@ export class RecordSender {
       };
       this.batches.set(lane, batch);
     }
-    batch.builder.add(record, this.router.options.newTimestamps ? now : (record.timestamp ?? now));
+    const { timestamp = now } = record;
+    batch.builder.add(record, this.router.renews(lane.destination.limits, Number(timestamp)) ? now : timestamp);
     if (batch.builder.size > maxBytes) this.enqueue(batch);
   }
 

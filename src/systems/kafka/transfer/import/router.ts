@@ -18,7 +18,7 @@ import type { FileRecord, Note, SchemaNote } from "../lines";
 import { readOrigin, removeFailureHeaders } from "./dead-letters";
 import { parseResumePoint, type TopicProgress } from "./resume-point";
 import { SchemaMap } from "./schema-map";
-import { readLimits, type TopicLimits } from "./topic-limits";
+import { isExpired, readLimits, type TopicLimits } from "./topic-limits";
 
 /** A topic that records are written to, as planning has found it. */
 export interface Destination {
@@ -56,6 +56,8 @@ export class Router {
   readonly target: { readonly topic?: string; readonly partition?: number };
   /** true: the records were read from this connection just now */
   readonly isLocal: boolean;
+  /** The time against which the ages of records are judged, so that all passes agree. */
+  readonly plannedAt = Date.now();
   private readonly resumed: readonly TopicProgress[] | undefined;
   private readonly partitionCounts = new Map<string | undefined, number>();
   private readonly schemaNotes = new Map<string, SchemaNote>();
@@ -164,6 +166,12 @@ export class Router {
     if (!lane) throw this.refuse(record, text("The topic {0} has no partition {1}.", topic.name, partition));
     lane.total = Math.max(lane.total, ++lane.seen);
     return { record, lane, by };
+  }
+
+  /** Whether a record with this timestamp gets the time of the import instead. */
+  renews(limits: TopicLimits, time: number): boolean {
+    const { newTimestamps = false } = this.options;
+    return newTimestamps === "expired" ? isExpired(limits, time, this.plannedAt) : newTimestamps;
   }
 
   /** The user never sees the file of a copy, so its records are named by their place. */

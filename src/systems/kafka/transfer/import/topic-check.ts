@@ -2,7 +2,7 @@ import type { ValuePreview } from "../../../../core/contract/edit";
 import { asRoutine, inheritRoutine } from "../../../../core/edits/routine";
 import { isFailure, orFailure } from "../../../../core/failure";
 import { SPRING_ATTEMPT_HEADER } from "../../../../core/frameworks/spring-kafka";
-import { advise, duration, joinSentences, plural, size, type Text, text } from "../../../../core/text";
+import { duration, plural, size, type Text, text } from "../../../../core/text";
 import { headerValue } from "../../../../decoders/schemas/wire-format";
 import { UNDECODED } from "../../../kit/decoded-value";
 import { readBack, type WrittenBytes } from "../../../kit/read-back";
@@ -21,8 +21,10 @@ import type { FileRecord } from "../lines";
 import { ROLES } from "../schema-use";
 import { readOrigin } from "./dead-letters";
 import { KeyOrder } from "./key-order";
+import { RetentionCheck } from "./retention-check";
 import type { Destination, RoutedRecord, Router } from "./router";
 import { TombstoneCheck } from "./tombstone-check";
+import { isExpired } from "./topic-limits";
 
 /**
  * The first records of a topic that are compared with its newest ones.
@@ -30,8 +32,6 @@ import { TombstoneCheck } from "./tombstone-check";
  */
 const MAX_EXAMPLES = 200;
 const MAX_EXAMPLE_BYTES = 1024 * 1024;
-/** Clocks may differ by this much. Kafka 4 accepts as much by default. */
-const MAX_CLOCK_SKEW_MS = 3_600_000;
 
 interface Example extends RecordContent {
   /** true: the topic's consumers have seen its like */
@@ -40,22 +40,17 @@ interface Example extends RecordContent {
   readonly keptPartition: number | undefined;
 }
 
-const USE_NEW_TIMESTAMPS = advise(text("New timestamps prevent that."), { outside: "--new-timestamps prevents that." });
-
 /** Refuses the records that a topic would refuse, and collects what the plan says about the others. */
 export class TopicCheck {
   readonly keys = new KeyTally();
   readonly name: string;
-  private readonly now = Date.now();
+  readonly retention: RetentionCheck;
   private readonly hasRule: boolean;
   private readonly examples: Example[] = [];
   private readonly placements = new Set<RoutedRecord["by"]>();
   private readonly tombstones: TombstoneCheck | undefined;
   private bytes = 0;
   private keyless = 0;
-  private timed = 0;
-  private expired = 0;
-  private future = 0;
   /** records that fit the topic only if the broker's codec compresses them well enough */
   private recompressed = 0;
   private keyOrder: KeyOrder | undefined;
@@ -71,6 +66,7 @@ export class TopicCheck {
     // The first attempt has checked them, and has since changed the newest records.
     if (hasTypedTombstones && router.options.resumeAt === undefined) this.tombstones = new TombstoneCheck(destination);
     this.name = destination.topic.name;
+    this.retention = new RetentionCheck(destination);
     this.hasRule = ROLES.some((role) => context.decoder.hasRule({ name: this.name, role }));
   }
 
@@ -88,7 +84,7 @@ export class TopicCheck {
       this.keyOrder ??= new KeyOrder();
       this.keyOrder.add(record, lane.partition);
     }
-    if (record.timestamp !== undefined && !router.options.newTimestamps)
+    if (record.timestamp !== undefined && router.options.newTimestamps !== true)
       this.checkTime(record, Number(record.timestamp));
     if (router.options.sendAgain) this.hasAttempts ||= headerValue(record.headers, SPRING_ATTEMPT_HEADER) !== undefined;
     this.placements.add(by);
@@ -106,6 +102,7 @@ export class TopicCheck {
     }
     const bytes = estimateSize(record);
     this.bytes += bytes;
+    this.retention.addBytes(lane.partition, bytes);
     if (bytes > MAX_RECORD_BYTES)
       throw router.refuse(record, text("A record of {0} is too large to be sent.", size(bytes)));
     const [isLarge, isRuled] = [bytes > maxBatchBytes, this.hasRule && !isOwn];
@@ -116,7 +113,7 @@ export class TopicCheck {
   async describe(isEncoded: boolean): Promise<readonly Text[]> {
     const schemas = isEncoded ? [] : [...this.destination.schemas.values()];
     const warnings = [
-      ...this.describeRetention(),
+      ...this.retention.describe(),
       ...this.describeKeyOrder(),
       ...schemas.flatMap((map) => map.describe(this.router.isLocal)),
       ...(await this.describeDifferences(isEncoded)),
@@ -154,12 +151,14 @@ export class TopicCheck {
   }
 
   private checkTime(record: FileRecord, time: number): void {
-    const { usesAppendTime, retentionMs, maxAgeMs, maxAheadMs } = this.destination.limits;
-    this.timed++;
+    const { retention, router } = this;
+    const { limits } = this.destination;
+    const { usesAppendTime, maxAgeMs, maxAheadMs } = limits;
+    if (router.renews(limits, time)) return void retention.renewed++;
+    const age = router.plannedAt - time;
+    retention.addAge(age);
     if (usesAppendTime || time === -1) return;
-    const age = this.now - time;
-    if (age > retentionMs) this.expired++;
-    if (-age > MAX_CLOCK_SKEW_MS) this.future++;
+    if (isExpired(limits, time, router.plannedAt)) retention.expired++;
     const limit = age < 0 ? maxAheadMs : maxAgeMs;
     if (Math.abs(age) <= limit) return;
     this.router.options.onRejectedTimestamp?.();
@@ -215,38 +214,6 @@ export class TopicCheck {
       yield text(
         "There are too many keys to check all. One that is in several partitions may end with an older value.",
       );
-  }
-
-  private *describeRetention(): Generator<Text> {
-    const { isCompacted, usesAppendTime, retentionMs, retentionBytes } = this.destination.limits;
-    if (this.expired)
-      yield joinSentences(
-        plural(
-          this.expired,
-          "1 record is older than the retention of {1}, so Kafka may delete it within minutes.",
-          "{0} records are older than the retention of {1}, so Kafka may delete them within minutes.",
-          duration(retentionMs),
-        ),
-        USE_NEW_TIMESTAMPS,
-      );
-    if (this.future && (Number.isFinite(retentionMs) || isCompacted === undefined))
-      yield joinSentences(
-        plural(
-          this.future,
-          "1 record has a timestamp in the future. Until that time, retention.ms deletes neither it nor any later record of its partition.",
-          "{0} records have timestamps in the future. Until then, retention.ms deletes neither them nor any later record of their partitions.",
-        ),
-        USE_NEW_TIMESTAMPS,
-      );
-    if (Number.isFinite(retentionBytes))
-      yield text(
-        "A partition keeps only {0} (retention.bytes), so adding up to {1} may delete its oldest records.",
-        size(retentionBytes),
-        size(this.bytes),
-      );
-    if (this.timed && isCompacted === undefined)
-      yield text("Its retention could not be read. Kafka may soon delete records with old timestamps.");
-    if (this.timed && usesAppendTime) yield text("The broker replaces the timestamps (LogAppendTime).");
   }
 
   private *describePlacement(): Generator<Text> {

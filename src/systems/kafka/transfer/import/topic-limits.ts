@@ -1,3 +1,4 @@
+import { DAY_MS } from "../../../../core/time-units";
 import { fetchTopicConfig } from "../../client/configs";
 import type { KafkaEditContext } from "../../edits/context";
 import { optionalRead } from "../../edits/produce/topic-sample";
@@ -37,3 +38,10 @@ export async function readLimits(context: KafkaEditContext, topic: string): Prom
     maxAheadMs: orDifference(readLimit("message.timestamp.after.max.ms")),
   };
 }
+
+/** Kafka's default, which is assumed for a topic whose settings cannot be read. */
+export const USUAL_RETENTION_MS = 7 * DAY_MS;
+
+/** Whether retention deletes a record with this timestamp as soon as it is written. -1 is no timestamp. */
+export const isExpired = ({ isCompacted, usesAppendTime, retentionMs }: TopicLimits, time: number, now: number) =>
+  !usesAppendTime && time !== -1 && now - time > (isCompacted === undefined ? USUAL_RETENTION_MS : retentionMs);
