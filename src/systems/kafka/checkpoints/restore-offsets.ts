@@ -86,7 +86,8 @@ export async function draftRestore(
         )
       : undefined,
     hasNewRecords: skipping.some(({ group, newBehind }) => newBehind > 0n && !obstacles.has(group)),
-    run: (fresh, progress) => moveGroups(fresh, [...moved], (id, own) => applyMoves(fresh, id, own, progress)),
+    run: (fresh, progress) =>
+      moveGroups(fresh, [...moved], (id, own) => applyMoves(fresh, states.get(id) as GroupState, own, progress)),
   };
 }
 

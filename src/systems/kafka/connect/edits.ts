@@ -1,6 +1,7 @@
 // Restarts, pauses and resumes a connector. Connect accepts such a request before anything has happened, so the report
 // has only the states that it shows afterwards.
 
+import { isDeepStrictEqual } from "node:util";
 import { type Address, child, root, segmentText } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { Answers, EditOutcome } from "../../../core/contract/edit";
@@ -96,11 +97,12 @@ const toKind = (parts: EditParts, change: ConnectorChange): ConnectorEditKind =>
     return {
       ...change.describe(connector),
       destroys: NO_LOSS,
+      lacksConditionalWrite: true,
       writes: [],
       run: async (current, progress) => {
         progress({ text: text("Waiting for Connect to confirm the state of {0}", shown(name)) });
         const { profile, name: own } = parts.connection;
-        const outcome = await withClient(parts, (client) => apply(parts, client, change, name, current.signal));
+        const outcome = await withClient(parts, (client) => apply(parts, client, change, connector, current.signal));
         return { ...outcome, left: [], changed: [child(root(profile.id, own), CONNECTORS, name)] };
       },
     };
@@ -111,11 +113,23 @@ async function apply(
   parts: EditParts,
   reader: ConnectClient,
   change: ConnectorChange,
-  name: string,
+  planned: Connector,
   signal: AbortSignal,
 ): Promise<Pick<EditOutcome, "done" | "failed">> {
+  const { name } = planned;
+  const differs = text("The connector {0} has changed in the meantime, so nothing was sent.", shown(name));
+  const listed = (await reader.listConnectors(signal)).find((one) => one.name === name);
+  if (listed && !isDeepStrictEqual(listed.readConfig(), planned.readConfig()))
+    throw new Failure({
+      code: "changed",
+      what: differs,
+      why: text("It has another configuration."),
+      fix: SEE_CURRENT_STATE,
+    });
   const before = await reader.readStatus(name, signal);
   if (!change.fits(before)) throw changedSincePlan(change.refuse(shown(name)), before);
+  const hasNewFailure = before.failed.some(({ task }) => !planned.failed.some((old) => old.task === task));
+  if (hasNewFailure || before.instance.state !== planned.instance.state) throw changedSincePlan(differs, before);
   const send = (client: ConnectClient) =>
     client.change(change.request, name, signal).catch((error: unknown) => {
       throw unsure(error, shown(name));

@@ -10,6 +10,7 @@ import { type Fields, MalformedError } from "../client/protocol/schema";
 import { cleanupPolicy } from "./config/cleanup-policy";
 import {
   askController,
+  comparing,
   type KafkaEditContext,
   type KafkaEditKind,
   namingAcl,
@@ -69,14 +70,18 @@ export const partitionAddition: KafkaEditKind = {
       ],
       writes: [],
       detail: [],
+      lacksConditionalWrite: true,
       button: text("Add Partitions"),
       async run(now) {
-        const { partitions } = await sameTopic(now, topic, notAdded(name));
-        if (partitions.length !== current)
-          throw outdatedPlan(notAdded(name), text("Its partition count is now {0}.", count(partitions.length)));
+        const compare = async () => {
+          const { partitions } = await sameTopic(now, topic, notAdded(name));
+          if (partitions.length !== current)
+            throw outdatedPlan(notAdded(name), text("Its partition count is now {0}.", count(partitions.length)));
+        };
+        await compare();
         const changed = [addressIn(now, "topics", name)];
         try {
-          await createPartitions(now, name, total, false);
+          await createPartitions(comparing(now, compare), name, total, false);
         } catch (error) {
           return unconfirmedOutcome(
             error,

@@ -66,6 +66,7 @@ export interface KafkaEditContext extends Pick<KafkaEditOptions, "connection" | 
    * an `UncertainFailure`.
    * @param read reads the answer; if it is malformed, the outcome is uncertain, too
    * @param minVersion the lowest version of the API that can be used
+   * @param compare see `comparing`
    */
   send<T>(
     broker: Recipient,
@@ -73,6 +74,7 @@ export interface KafkaEditContext extends Pick<KafkaEditOptions, "connection" | 
     fields: Struct,
     read: (response: Fields) => T,
     minVersion?: number,
+    compare?: () => Promise<unknown>,
   ): Promise<T>;
   /** The sink connector that reads with a group, if Kafka Connect tells. */
   findSink(group: string): Promise<Connector | undefined>;
@@ -118,13 +120,14 @@ export async function withEditContext<T>(
       connect(broker, api) {
         runCall(signal, ({ cluster }) => isInCluster(getCluster(api).with(cluster.signal), broker, {})).catch(() => {});
       },
-      async send(broker, api, fields, read, minVersion) {
+      async send(broker, api, fields, read, minVersion, compare) {
         const sending = getCluster(api);
         // Once the broker has answered on this connection, only the change itself can still fail.
         await runCall(signal, async ({ cluster }) => {
           // A change has a new connection, which a tunnel may have led to another cluster than the connections that read.
           if (!(await isInCluster(sending.with(cluster.signal), broker, expected))) throw new ServerChanged();
         });
+        await compare?.();
         try {
           return await runCall(signal, async ({ cluster }) =>
             read(await sending.with(cluster.signal).askNode(broker, api, fields, minVersion)),
@@ -139,6 +142,15 @@ export async function withEditContext<T>(
     for (const cluster of clusters.values()) cluster.close();
   }
 }
+
+/**
+ * Kafka has no conditional write. With this context, `compare` runs once the connection for a change is open, so its
+ * last request directly precedes the write. If it rejects, nothing is sent.
+ */
+export const comparing = (context: KafkaEditContext, compare: () => Promise<unknown>): KafkaEditContext => ({
+  ...context,
+  send: (broker, api, fields, read, minVersion) => context.send(broker, api, fields, read, minVersion, compare),
+});
 
 const BROKER_SHARE = 0.7;
 

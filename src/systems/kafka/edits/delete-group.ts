@@ -18,6 +18,7 @@ import { ErrorCode, responseFailure } from "../client/protocol/errors";
 import { type Fields, MalformedError } from "../client/protocol/schema";
 import type { GroupResponses } from "../lag/groups";
 import {
+  comparing,
   type KafkaEditContext,
   type KafkaEditKind,
   namingAcl,
@@ -29,7 +30,15 @@ import {
   uncertainResponse,
   type Verdict,
 } from "./context";
-import { fetchGroupCommits, findCommit, groupResource, isIdle, takesCommits } from "./offsets/commit-offsets";
+import {
+  fetchGroupCommits,
+  findCommit,
+  groupResource,
+  isIdle,
+  isSameCommit,
+  type StoredCommits,
+  takesCommits,
+} from "./offsets/commit-offsets";
 import { adviseSinkStop, groupInUse, warnOfHiddenConsumers } from "./offsets/consumer-advice";
 import { indexCommits } from "./offsets/reset-plan";
 import { assertSameTopics, outdatedPlan } from "./planned-topic";
@@ -59,6 +68,7 @@ export const groupDeletion: KafkaEditKind = {
     const [, other] = ids;
     const deleted = describeCommits(commits, topics);
     const restorable = groups.filter(canComeBack).map(({ listing }) => listing);
+    const stored = await readStored(context, restorable);
     const hasUndo = restorable.length > 0;
     // Without an undo behind it, the question has more to say.
     const isBrief = groups.every(canComeBack) && !mayHaveMore;
@@ -83,6 +93,7 @@ export const groupDeletion: KafkaEditKind = {
       ],
       writes: [],
       detail: [...(isBrief ? [deleted, ...restart] : []), text("Topics and their records are not deleted.")],
+      lacksConditionalWrite: true,
       button: text("Delete"),
       ...((commits.length > 0 || other !== undefined) && {
         review: {
@@ -91,7 +102,7 @@ export const groupDeletion: KafkaEditKind = {
           names: other === undefined ? undefined : ids,
         },
       }),
-      run: (now, progress, copy) => deleteAll(now, { groups, topicIds }, progress, copy),
+      run: (now, progress, copy) => deleteAll(now, { groups, topicIds, stored }, progress, copy),
     };
   },
 };
@@ -108,7 +119,16 @@ const canComeBack = ({ listing, commits }: EmptyGroup): boolean => takesCommits(
 interface PlannedDeletion {
   readonly groups: readonly EmptyGroup[];
   readonly topicIds: ReadonlyMap<string, string | undefined>;
+  /** The commits with their metadata, of the groups that have any. */
+  readonly stored: ReadonlyMap<string, StoredCommits>;
 }
+
+const readStored = async (context: KafkaEditContext, listings: readonly GroupListing[]) =>
+  new Map(
+    await Promise.all(
+      listings.map(async (one) => [one.id, await context.look((cluster) => fetchGroupCommits(cluster, one))] as const),
+    ),
+  );
 
 interface EmptyGroup {
   readonly listing: GroupListing;
@@ -236,10 +256,11 @@ function formatReview(groups: readonly EmptyGroup[], commits: readonly Commit[])
 
 async function deleteAll(
   context: KafkaEditContext,
-  { groups, topicIds }: PlannedDeletion,
+  plan: PlannedDeletion,
   progress: (step: EditStep) => void,
   copy: UndoCopy | undefined,
 ): Promise<EditOutcome> {
+  const { groups } = plan;
   const tally = new Tally();
   let isUncertain = false;
   const deleted: string[] = [];
@@ -248,7 +269,7 @@ async function deleteAll(
     context.signal,
     async (group, index) => {
       progress({ text: text("Deleting {0}", shown(group.listing.id)), fraction: index / groups.length });
-      await deleteOne(context, group, topicIds, copy);
+      await deleteOne(context, group, plan, copy);
       deleted.push(shown(group.listing.id));
     },
     (error, { listing: { id } }) => {
@@ -288,7 +309,7 @@ async function deleteAll(
 async function deleteOne(
   context: KafkaEditContext,
   planned: EmptyGroup,
-  topicIds: PlannedDeletion["topicIds"],
+  { topicIds, stored }: PlannedDeletion,
   copy: UndoCopy | undefined,
 ): Promise<void> {
   const { id } = planned.listing;
@@ -305,17 +326,29 @@ async function deleteOne(
     await assertSameTopics(context, topics, refused);
     const [now] = await context.look((cluster) => emptyGroups(cluster, [id], "changed"));
     if (!now || !isDeepStrictEqual(now.commits, planned.commits)) throw moved();
-    if (copy && canComeBack(now)) {
-      const stored = await context.look((cluster) => fetchGroupCommits(cluster, now.listing));
-      if (!isDeepStrictEqual(stored.commits, planned.commits)) throw moved();
+    const shownCommits = stored.get(id);
+    const compare = async () => {
+      if (!takesCommits(now.listing)) return;
+      const last = await context.look((cluster) => fetchGroupCommits(cluster, now.listing));
+      const isSame = (one: Commit) =>
+        !shownCommits || isSameCommit(findCommit(shownCommits, one), findCommit(last, one));
+      if (!isDeepStrictEqual(last.commits, planned.commits) || !listCommits(now, undefined).every(isSame))
+        throw moved();
+    };
+    if (copy && shownCommits) {
       const noted = listCommits(now, undefined).map(({ topic, partition }): OffsetChange => {
-        const before = findCommit(stored, { topic, partition });
+        const before = findCommit(shownCommits, { topic, partition });
         return { kind: "offset", group: id, topic, topicId: topicIds.get(topic), partition, before };
       });
       await noteChanges(copy, noted);
       changes = noted;
     }
-    const { error, message } = await context.send(now.listing.coordinator, "DeleteGroups", { groupsNames: [id] }, read);
+    const { error, message } = await comparing(context, compare).send(
+      now.listing.coordinator,
+      "DeleteGroups",
+      { groupsNames: [id] },
+      read,
+    );
     if (!error) return;
     if (mayBeDone("DeleteGroups", error)) throw uncertainResponse(error, message);
     const failure = refusal(error, refused, message);

@@ -8,10 +8,11 @@ import { portion, quantity } from "../../../core/wording/quantity";
 import { endsAll, invalid, Tally } from "../../kit/edits";
 import { addressIn } from "../call-context";
 import { findTopic, isInternal, needTopic, type Topic } from "../client/metadata";
-import { type Extents, fetchExtents, maxRecordCount } from "../client/offsets";
+import { type Extents, fetchExtents, LATEST, listOffsets, maxRecordCount } from "../client/offsets";
 import { type Fields, MalformedError } from "../client/protocol/schema";
 import {
   askController,
+  comparing,
   type KafkaEditContext,
   type KafkaEditKind,
   notDone,
@@ -21,6 +22,7 @@ import {
   type Verdict,
   waitUntilVisible,
 } from "./context";
+import { outdatedPlan } from "./planned-topic";
 import { type TopicGroups, topicGroups } from "./topic-groups";
 import { describeOwners } from "./topic-owner";
 
@@ -55,18 +57,17 @@ export const topicDeletion: KafkaEditKind = {
       writes: [],
       warnings: [groupsText(groups, commits.partial), ...activeText(active)],
       detail: [],
+      lacksConditionalWrite: true,
       button: text("Delete"),
       ...(other
         ? { review: { title: text("Items to delete"), text: formatReview(topics, extents, commits), names } }
         : {}),
-      run: (now, progress) => deleteAll(now, topics, progress),
+      run: (now, progress) => deleteAll(now, { topics, extents, commits }, progress),
     };
   },
 };
 
-const ALL_DELETED = text(
-  "Deletes all records, including those written from now on, the settings and the committed offsets.",
-);
+const ALL_DELETED = text("Deletes all records, the settings and the committed offsets.");
 
 const sizeText = (partitions: number, maxRecords: bigint): Text =>
   maxRecords === 0n
@@ -107,11 +108,23 @@ function formatReview(topics: readonly Topic[], extents: Extents, { groups, part
   return table([["TOPIC", "PARTITIONS", "RECORDS", "GROUPS"], ...lines]);
 }
 
+interface PlannedDeletion {
+  readonly topics: readonly Topic[];
+  readonly extents: Extents;
+  readonly commits: TopicGroups;
+}
+
 async function deleteAll(
   context: KafkaEditContext,
-  topics: readonly Topic[],
+  { topics, extents, commits }: PlannedDeletion,
   progress: (step: EditStep) => void,
 ): Promise<EditOutcome> {
+  const { groups } = await topicGroups(
+    context,
+    topics.map(({ name }) => name),
+  );
+  const shownGroups = new Set(commits.groups.map(({ topic, name }) => `${topic} ${name}`));
+  const newGroups = commits.partial ? [] : groups.filter(({ topic, name }) => !shownGroups.has(`${topic} ${name}`));
   const tally = new Tally();
   const deleted: string[] = [];
   let isUncertain = false;
@@ -120,7 +133,13 @@ async function deleteAll(
     context.signal,
     async (topic, index) => {
       progress({ text: text("Deleting {0}", topic.name), fraction: index / topics.length });
-      await deleteOne(context, topic);
+      const readers = newGroups.filter((group) => group.topic === topic.name).map(({ name }) => name);
+      if (readers.length)
+        throw outdatedPlan(
+          notDeleted(topic.name),
+          text("New groups have committed offsets in it: {0}.", abbreviateNames(readers)),
+        );
+      await deleteOne(context, topic, extents);
       deleted.push(topic.name);
     },
     (error, { name }) => {
@@ -157,23 +176,47 @@ function doneTexts(deleted: readonly string[], of: number): readonly Text[] {
       ];
 }
 
-async function deleteOne(context: KafkaEditContext, topic: Topic): Promise<void> {
+const notDeleted = (name: string): Text => text("The topic {0} was not deleted.", name);
+
+async function deleteOne(context: KafkaEditContext, topic: Topic, extents: Extents): Promise<void> {
   const { name } = topic;
-  const refused = text("The topic {0} was not deleted.", name);
+  context.tieTo(await findSameTopic(context, topic));
+  const compare = async () => assertNoNewRecords(context, await findSameTopic(context, topic), topic, extents);
+  const read = (response: Fields) => readDeleted(response, name);
+  await askController(comparing(context, compare), "DeleteTopics", { topicNames: [name] }, read, notDeleted(name));
+}
+
+async function findSameTopic(context: KafkaEditContext, { name, id }: Topic): Promise<Topic> {
   const now = await context
     .look((cluster) => findTopic(cluster, name))
     .catch((error: unknown) => {
-      throw notDone(error, refused);
+      throw notDone(error, notDeleted(name));
     });
   if (!now) throw new Failure({ code: "changed", what: text("The topic {0} had already been deleted.", name) });
-  if (now.id !== topic.id)
+  if (now.id === id) return now;
+  throw new Failure({
+    code: "changed",
+    what: text("{0} has been replaced by another topic of the same name, which was not deleted.", name),
+  });
+}
+
+/** A partition whose end the plan could not read is not compared, so that a broken topic can still be deleted. */
+async function assertNoNewRecords(context: KafkaEditContext, now: Topic, planned: Topic, { extent }: Extents) {
+  const { name } = now;
+  const { found } = await context.look((cluster) => listOffsets(cluster, [now], LATEST, 0));
+  for (const { index } of now.partitions) {
+    const shownEnd = index < planned.partitions.length ? extent(name, index).end : 0n;
+    const end = found.get(name)?.get(index)?.offset;
+    if (shownEnd === undefined || end === shownEnd) continue;
+    if (end === undefined)
+      throw outdatedPlan(notDeleted(name), text("The offsets of some partitions could not be read."));
     throw new Failure({
       code: "changed",
-      what: text("{0} has been replaced by another topic of the same name, which was not deleted.", name),
+      what: notDeleted(name),
+      why: text("Records were written to it in the meantime."),
+      fix: text("Stop its producers, and start again to see a new plan."),
     });
-  context.tieTo(now);
-  const read = (response: Fields) => readDeleted(response, name);
-  await askController(context, "DeleteTopics", { topicNames: [name] }, read, refused);
+  }
 }
 
 function readDeleted(response: Fields, name: string): Verdict {

@@ -19,11 +19,18 @@ const PAUSES = [0, 100, 300, 900];
 /**
  * Registers one schema, and reads it back, since most registries respond with its ID alone.
  * @param path names the schema in failures
+ * @param compare runs directly before the write, and prevents it by rejecting
  */
-export async function addVersion(call: RegistryCall, candidate: Candidate, path: string): Promise<SubjectVersion> {
+export async function addVersion(
+  call: RegistryCall,
+  candidate: Candidate,
+  path: string,
+  compare: () => Promise<void>,
+): Promise<SubjectVersion> {
   const { registry, signal } = call;
   const { subject } = candidate;
   const sent = isApicurio(registry.client) ? await makeDistinct(call, candidate) : candidate;
+  await compare();
   const writer = registry.client.allowing(REGISTRY_EDITS);
   let isAccepted = false;
   try {

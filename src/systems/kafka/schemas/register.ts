@@ -60,6 +60,7 @@ export async function draftRegistration(
       title: text("Schemas"),
       text: pending.map((one) => `${one.schema.path} → ${one.subject}\n${layOutForDiff(one.schema)}`).join("\n"),
     },
+    lacksConditionalWrite: true,
     button: text("Register"),
     run: (applying) => registerAll(applying, at, all),
   };
@@ -83,7 +84,9 @@ const incompatible = (comparison: Comparison): Failure =>
 
 /** A registry has no transactions, so imports stay registered if a later step fails. Another attempt reuses them. */
 async function registerAll(call: RegistryCall, at: Address, all: readonly Comparison[]): Promise<EditOutcome> {
-  for (const comparison of all) await assertUnchanged(call, comparison);
+  const refuse = (subject: string) =>
+    text("The subject {0} has changed in the meantime, so nothing was registered.", subject);
+  for (const comparison of all) await assertUnchanged(call, comparison, refuse(comparison.subject));
   const added = new Map<Comparison, SubjectVersion>();
   const tally = new Tally();
   let hasFailed = false;
@@ -96,7 +99,13 @@ async function registerAll(call: RegistryCall, at: Address, all: readonly Compar
     }
     tally.change(...listRows(at, subject));
     try {
-      added.set(comparison, await addVersion(call, candidate, schema.path));
+      const changed = text(
+        "The subject {0} has changed in the meantime, so {1} was not registered.",
+        subject,
+        schema.path,
+      );
+      const compare = () => assertUnchanged(call, comparison, changed);
+      added.set(comparison, await addVersion(call, candidate, schema.path, compare));
     } catch (error) {
       tally.fail(asFailure(error));
       hasFailed = true;
@@ -108,12 +117,12 @@ async function registerAll(call: RegistryCall, at: Address, all: readonly Compar
   return tally.outcome(done.toReversed());
 }
 
-async function assertUnchanged(call: RegistryCall, { subject, latest }: Comparison): Promise<void> {
+async function assertUnchanged(call: RegistryCall, { subject, latest }: Comparison, what: Text): Promise<void> {
   const now = await findLatest(call, subject);
   if (now?.version === latest?.version && now?.text === latest?.text) return;
   throw new Failure({
     code: "changed",
-    what: text("The subject {0} has changed in the meantime, so nothing was registered.", subject),
+    what,
     fix: text("Check the file against the registry again."),
   });
 }

@@ -63,8 +63,8 @@ describe("what an import into a topic foresees", () => {
     await apply(renewing);
     const [first = 0, second] = (await client.read(topic)).map(({ timestamp }) => Number(timestamp));
     assert.deepEqual([first >= started, second], [true, recent]);
-    for (const config of [{ "retention.ms": "-1" }, { "message.timestamp.type": "LogAppendTime" }] as const)
-      assert.deepEqual((await editor.planImport(file, await newTopic("kept", 1, config))).sideLosses, []);
+    for (const [name, value] of Object.entries({ "retention.ms": "-1", "message.timestamp.type": "LogAppendTime" }))
+      assert.deepEqual((await editor.planImport(file, await newTopic("kept", 1, { [name]: value }))).sideLosses, []);
   });
 
   it("takes records that push a partition beyond retention.bytes for a loss, but not its usual turnover", async () => {

@@ -17,11 +17,13 @@ import {
 import { CONFIGURATION } from "../../target";
 import {
   askController,
+  comparing,
   type KafkaEditContext,
   type KafkaEditKind,
   namingAcl,
   notDone,
   singleTarget,
+  UncertainFailure,
   type Verdict,
   waitUntil,
 } from "../context";
@@ -34,7 +36,7 @@ import {
   validationFailed,
 } from "../planned-topic";
 import { describeOwners } from "../topic-owner";
-import { noteChanges } from "../undo/notes";
+import { noteChanges, noteSettled, type SettingChange } from "../undo/notes";
 import { CLEANUP_SETTINGS, type Config, configLoss, readPolicy } from "./config-loss";
 import { describeProducerEffects } from "./producer-effects";
 
@@ -105,26 +107,36 @@ export async function draftSetting(
     ],
     writes: [],
     detail: [text("Now: {0}.", currentText(setting))],
+    lacksConditionalWrite: true,
     button: text("Change Configuration"),
     async run(now, _progress, copy) {
       const refused = notChanged(topic.name);
       await sameTopic(now, topic, refused);
-      const fresh = await readSettings(now, topic.name);
-      const current = toConfig(fresh);
       const own = ownValue(setting);
-      // An override that equals the default changes no value, but an undo must know of it.
-      const outdated = fresh.some((one) => one.name === name && ownValue(one) !== own)
-        ? name
-        : [name, ...CLEANUP_SETTINGS].find((one) => current.get(one) !== before.get(one));
-      if (outdated) throw outdatedPlan(refused, text("{0} has changed in the meantime.", outdated));
-      if (own !== undefined && setting.value !== undefined)
-        await noteChanges(copy, [
-          { kind: "setting", topic: topic.name, topicId: topic.id, name, before: own, after: value },
-        ]);
+      const compare = async () => {
+        const fresh = await readSettings(now, topic.name);
+        const current = toConfig(fresh);
+        // An override that equals the default changes no value, but an undo must know of it.
+        const outdated = fresh.some((one) => one.name === name && ownValue(one) !== own)
+          ? name
+          : [name, ...CLEANUP_SETTINGS].find((one) => current.get(one) !== before.get(one));
+        if (outdated) throw outdatedPlan(refused, text("{0} has changed in the meantime.", outdated));
+      };
+      await compare();
+      const [arisen] = losses.sideLosses?.length
+        ? []
+        : ((await configLoss(now, topic, name, before, after)).sideLosses ?? []);
+      if (arisen) throw outdatedPlan(refused, arisen.what);
+      const noted: readonly SettingChange[] =
+        own !== undefined && setting.value !== undefined
+          ? [{ kind: "setting", topic: topic.name, topicId: topic.id, name, before: own, after: value }]
+          : [];
+      if (noted.length) await noteChanges(copy, noted);
       const changed = [addressIn(now, "topics", topic.name), addressIn(now, "topics", topic.name, CONFIGURATION)];
       try {
-        await alterConfig(now, topic.name, name, value, false);
+        await alterConfig(comparing(now, compare), topic.name, name, value, false);
       } catch (error) {
+        if (!(error instanceof UncertainFailure)) await noteSettled(copy, noted);
         const what = text("It is not known whether {0} of {1} was changed.", name, topic.name);
         return unconfirmedOutcome(error, what, changed);
       }

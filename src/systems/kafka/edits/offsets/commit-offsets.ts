@@ -22,7 +22,7 @@ import { fetchExtents, listOffsets } from "../../client/offsets";
 import { ErrorCode, responseFailure } from "../../client/protocol/errors";
 import type { Fields, Struct } from "../../client/protocol/schema";
 import type { EditApi } from "../../permits";
-import { type KafkaEditContext, namingAcl, notDone, refusal, UncertainFailure } from "../context";
+import { comparing, type KafkaEditContext, namingAcl, notDone, refusal, UncertainFailure } from "../context";
 import { assertSameTopics } from "../planned-topic";
 import { mayBeDone, NOT_IN_RESPONSE } from "../uncertain-errors";
 import { noteChanges, noteSettled, type OffsetChange } from "../undo/notes";
@@ -51,13 +51,16 @@ export interface CommitOutcome<T> extends Omit<EditOutcome, "changed"> {
   readonly untouched: readonly T[];
 }
 
-/** Commits offsets for a group without members. Throws if nothing was changed. */
+/** Commits offsets for a group without members, unless its commits differ from `group`. Throws if nothing was changed. */
 export async function commitOffsets<T extends NewCommit>(
   context: KafkaEditContext,
-  { id, coordinator }: IdleGroup,
+  group: GroupState,
   moves: readonly T[],
   progress: (done: number) => void,
 ): Promise<CommitOutcome<T>> {
+  const { id, coordinator, listing } = group;
+  const compare = async (chunk: readonly T[]) =>
+    assertSameCommits(group, await context.look((cluster) => fetchGroupCommits(cluster, listing)), chunk);
   const isRemoval = ({ then }: T) => then === NO_COMMIT;
   const [commits, removals] = [moves.filter((move) => !isRemoval(move)), moves.filter(isRemoval)];
   const failed: Failure[] = [];
@@ -71,7 +74,7 @@ export async function commitOffsets<T extends NewCommit>(
     const api = removes ? "OffsetDelete" : "OffsetCommit";
     try {
       const request = removes ? buildRemoval(id, chunk) : requestFor(id, chunk);
-      const errors = await context.send(coordinator, api, request, readErrors);
+      const errors = await comparing(context, () => compare(chunk)).send(coordinator, api, request, readErrors);
       begun += chunk.length;
       const bad = chunk.filter((move) => errors(move) !== ErrorCode.NONE);
       confirmed.push(...chunk.filter((move) => errors(move) === ErrorCode.NONE));
@@ -111,6 +114,22 @@ export async function commitOffsets<T extends NewCommit>(
   };
 }
 
+/** The leader epoch is left out: a consumer that has read nothing may commit its position again with one. */
+export const isSameCommit = (one: Commit | undefined, other: Commit | undefined): boolean =>
+  one?.offset === other?.offset && one?.metadata === other?.metadata;
+
+export function assertSameCommits(planned: GroupState, now: StoredCommits, partitions: readonly PartitionName[]): void {
+  if (partitions.every((one) => isSameCommit(findCommit(planned, one), findCommit(now, one)))) return;
+  throw changedOffsets(planned.id);
+}
+
+export const changedOffsets = (id: string): Failure =>
+  new Failure({
+    code: "changed",
+    what: text("The offsets of {0} were not reset: they have changed in the meantime.", shown(id)),
+    fix: text("Start again to see a new plan."),
+  });
+
 /**
  * Commits the moves of a plan, after it has checked their topics and noted what they replace.
  * @param group as it was just read
@@ -137,7 +156,12 @@ export async function commitMoves(
     after: { offset: then },
   });
   if (copy) await noteChanges(copy, moves.map(toChange));
-  const { done, failed, left, untouched } = await commitOffsets(context, group, moves, progress);
+  const { done, failed, left, untouched } = await commitOffsets(context, group, moves, progress).catch(
+    async (error: unknown) => {
+      if (copy && isFailure(error)) await noteSettled(copy, moves.map(toChange));
+      throw error;
+    },
+  );
   if (copy) await noteSettled(copy, untouched.map(toChange));
   return { done, failed, left };
 }

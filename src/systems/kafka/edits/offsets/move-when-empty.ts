@@ -11,7 +11,7 @@ import { listFirstNames } from "../../../../core/wording/abbreviate-names";
 import { addressIn } from "../../call-context";
 import type { Member } from "../../client/group-details";
 import { type KafkaEditContext, notDone } from "../context";
-import { commitMoves, type GroupState, isEmpty, JoinedFailure, readGroup } from "./commit-offsets";
+import { assertSameCommits, commitMoves, type GroupState, isEmpty, JoinedFailure, readGroup } from "./commit-offsets";
 import { adviseSinkStop, WAITING } from "./consumer-advice";
 import type { Move } from "./reset-plan";
 
@@ -82,6 +82,8 @@ export async function moveWhenEmpty(
     while (!signal.aborted) {
       group = await readGroup(context, planned.id, group.listing);
       assertUnmoved(group, move, refused);
+      // Consumers that the plan has named may commit the same offset again as they leave.
+      if (!planned.members.length) assertSameCommits(planned, group, [move]);
       if (isEmpty(group)) {
         const outcome = await commitMoves(context, group, [move], () => {}, copy);
         const changed = [addressIn(context, "groups", group.id)];

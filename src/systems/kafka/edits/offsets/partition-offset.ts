@@ -110,9 +110,9 @@ export const partitionReset: KafkaEditKind = {
         ...(bounded ? [text("The requested offset is outside of the log, so the nearest one is used.")] : []),
       ],
       detail: [describeMove(move), ...describeOverwritten([move])],
+      lacksConditionalWrite: true,
       button: text("Reset Offset"),
-      run: (current, progress, copy) =>
-        applyMoves(current, target.group, [move], progress, copy, confirmMove(group, move)),
+      run: (current, progress, copy) => applyMoves(current, group, [move], progress, copy, confirmMove(group, move)),
     };
   },
 };
@@ -251,6 +251,7 @@ export const recordSkip: KafkaEditKind = {
           : []),
       ],
       detail: [NOT_PROCESSED, describeMove(move), ...describeOverwritten([move]), ...wait.detail],
+      lacksConditionalWrite: true,
       button: planned.members.length ? text("Wait and Skip") : text("Skip Record"),
       run: (current, progress, copy) => moveWhenEmpty(current, { planned, move, success, refused }, progress, copy),
     };

@@ -1,7 +1,6 @@
 import { shown } from "../../../../core/bytes";
 import type { Answers, EditInput, EditOutcome, EditStep } from "../../../../core/contract/edit";
 import type { UndoCopy } from "../../../../core/contract/undo";
-import { Failure } from "../../../../core/failure";
 import { count, type Text, text } from "../../../../core/text";
 import { assertUsable, checked, invalid, typed, unusable } from "../../../kit/edits";
 import { addressIn } from "../../call-context";
@@ -9,7 +8,15 @@ import { type KafkaEditContext, type KafkaEditKind, notDone, singleTarget } from
 import { describeStreamsState } from "../topic-owner";
 import { topicNameProblem } from "../typed";
 import { undoOfReset } from "../undo/permissions";
-import { commitMoves, fetchPartitionOffsets, type GroupState, type IdleGroup, idleGroup } from "./commit-offsets";
+import {
+  assertSameCommits,
+  changedOffsets,
+  commitMoves,
+  fetchPartitionOffsets,
+  findCommit,
+  type GroupState,
+  idleGroup,
+} from "./commit-offsets";
 import { warnOfHiddenConsumers } from "./consumer-advice";
 import { parseTime, timeInput } from "./parse-time";
 import {
@@ -59,9 +66,10 @@ export const offsetReset: KafkaEditKind = {
       writes: [],
       warnings: listWarnings(plan),
       detail: listDetails(plan),
+      lacksConditionalWrite: true,
       button: text("Reset Offsets"),
       review: { title: text("New offsets"), text: showReset(plan) },
-      run: (now, progress, copy) => applyMoves(now, id, moves, progress, copy),
+      run: (now, progress, copy) => applyMoves(now, group, moves, progress, copy),
     };
   },
 };
@@ -82,31 +90,24 @@ export async function describeSideEffects(
  */
 export async function applyMoves(
   context: KafkaEditContext,
-  id: string,
+  planned: GroupState,
   moves: readonly Move[],
   progress: (step: EditStep) => void,
   copy?: UndoCopy,
   success?: Text,
 ): Promise<EditOutcome> {
+  const { id } = planned;
   const fresh = await idleGroup(context, id, "changed").catch((error: unknown) => {
     throw notDone(error, text("The offsets of {0} were not reset.", shown(id)));
   });
-  if (moves.some((move) => committed(fresh, move) !== move.now)) {
-    throw new Failure({
-      code: "changed",
-      what: text("The offsets of {0} were not reset: they have changed in the meantime.", shown(id)),
-      fix: text("Start again to see a new plan."),
-    });
-  }
+  if (moves.some((move) => findCommit(fresh, move)?.offset !== move.now)) throw changedOffsets(id);
+  assertSameCommits(planned, fresh, moves);
   const report = (done: number) =>
     progress({ text: text("Resetting the offsets of {0}", shown(id)), fraction: done / moves.length });
   const outcome = await commitMoves(context, fresh, moves, report, copy);
   const isComplete = !outcome.failed.length && !outcome.left.length;
   return { ...outcome, ...(success && isComplete && { done: [success] }), changed: [addressIn(context, "groups", id)] };
 }
-
-const committed = ({ commits }: IdleGroup, { topic, partition }: { topic: string; partition: number }) =>
-  commits.get(topic)?.get(partition);
 
 function topicInput(topics: readonly string[]): EditInput {
   const label = text("Topic");

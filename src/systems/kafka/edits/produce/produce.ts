@@ -7,11 +7,12 @@ import { type EditDraft, invalid, readContentAnswer, typed, unusable } from "../
 import { arePairs, HEADERS, headerPreviews, parsePairs } from "../../../kit/pairs";
 import { isLed, needPartition, type Topic } from "../../client/metadata";
 import { recordValueSource } from "../../records/record-decoder";
-import { type KafkaEditContext, type KafkaEditKind, singleTarget } from "../context";
+import { comparing, type KafkaEditContext, type KafkaEditKind, singleTarget } from "../context";
 import { describeOwners } from "../topic-owner";
 import { compactionLoss, isCompacted, KeyTally, keyRequired } from "./compaction";
 import { type EncodedPart, encodePart, findBinaryExample, scalarRule } from "./encode-part";
 import { keyPlacer, type Placement, unclearPartition } from "./key-placement";
+import { KeyWatch } from "./key-watch";
 import { areKeyed, compareWithNeighbors } from "./neighbors";
 import type { NewRecord } from "./record-batch";
 import { detectFraming, SCHEMA_OF, schemaInput } from "./registry-format";
@@ -120,6 +121,8 @@ export async function recordPlan(
   if (!value && wanted === "" && placement?.basis === "unclear") throw unclearPartition(topic.name);
   const { partition, why } = choosePartition(topic, wanted, placement);
   const isGuessed = placement !== undefined && placement.basis !== "observed";
+  // Without a sample, the user may not read the topic.
+  const watch = compacted && sample ? await KeyWatch.start(context, topic) : undefined;
   return {
     question: text("Write a record to {0}, partition {1}?", topic.name, partition),
     destroys: compactionLoss([{ topic: topic.name, compacted, keys: new KeyTally().add(record) }]),
@@ -143,12 +146,18 @@ export async function recordPlan(
       ...(sample ? [] : [text("The encoding of the newest records there could not be determined.")]),
     ],
     detail: why && !isGuessed ? [why] : [],
+    lacksConditionalWrite: compacted !== false,
     button: text("Produce"),
     connect: (now) => now.connect(needPartition(topic, partition).leader, "Produce"),
     async run(now, progress) {
       progress({ text: text("Writing to {0}, partition {1}", topic.name, partition) });
       const byKey = key !== undefined && wanted === "";
-      return writeRecord(now, { topic, partition, byKey }, { ...record, timestamp: BigInt(Date.now()) });
+      const compare = async () => key && watch?.assertUnwritten(now, partition, [Buffer.from(key.bytes)]);
+      return writeRecord(
+        comparing(now, compare),
+        { topic, partition, byKey },
+        { ...record, timestamp: BigInt(Date.now()) },
+      );
     },
   };
 }

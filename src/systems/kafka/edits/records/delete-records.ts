@@ -62,6 +62,7 @@ export const recordDeletion: KafkaEditKind = {
             ]
           : [],
       detail: [text("Records written from now on are kept.")],
+      lacksConditionalWrite: true,
       button: text("Delete Records"),
       ...((all.length > 1 || groups.groups.length > 1) && {
         review: { title: text("Records to delete"), text: formatReview(all, groups) },

@@ -7,7 +7,15 @@ import { addressIn } from "../../call-context";
 import { requireLeader, type Topic } from "../../client/metadata";
 import { ErrorCode } from "../../client/protocol/errors";
 import type { Fields } from "../../client/protocol/schema";
-import { type KafkaEditContext, namingAcl, notDone, refusal, UncertainFailure, uncertainResponse } from "../context";
+import {
+  comparing,
+  type KafkaEditContext,
+  namingAcl,
+  notDone,
+  refusal,
+  UncertainFailure,
+  uncertainResponse,
+} from "../context";
 import { sameTopic, topicResource } from "../planned-topic";
 import { mayBeDone, NOT_IN_RESPONSE } from "../uncertain-errors";
 import { type Cut, recordsIn } from "./cuts";
@@ -31,7 +39,8 @@ export async function sendCuts(
       progress({ text: text("Deleting records of {0}", name), fraction: index / byLeader.length });
       const partitions = own.map(({ partition, newStart }) => ({ partitionIndex: partition, offset: newStart }));
       const fields = { topics: [{ name, partitions }], timeoutMs: context.brokerTimeout };
-      const errors = await context.send(leader, "DeleteRecords", fields, (response) => readErrors(response, name));
+      const sending = comparing(context, () => sameTopic(context, planned, notDeleted(name, own)));
+      const errors = await sending.send(leader, "DeleteRecords", fields, (response) => readErrors(response, name));
       for (const [code, some] of Map.groupBy(own, ({ partition }) => errors.get(partition) ?? NOT_IN_RESPONSE)) {
         if (code === ErrorCode.NONE) for (const cut of some) done.push(cut);
         else tally.fail(partitionFailure(code, name, some));

@@ -6,7 +6,7 @@ import { abbreviateNames } from "../../../../core/wording/abbreviate-names";
 import { fetchMetadata, isAbsent, type Topic } from "../../client/metadata";
 import { fetchExtents } from "../../client/offsets";
 import type { KafkaEditContext } from "../context";
-import { type Commit, findCommit, type GroupState, isEmpty, readPossibleGroup } from "../offsets/commit-offsets";
+import { findCommit, type GroupState, isEmpty, isSameCommit, readPossibleGroup } from "../offsets/commit-offsets";
 import { adviseSinkStop } from "../offsets/consumer-advice";
 import { formatPartition } from "../offsets/offset-text";
 import { describeReplacedTopics } from "../planned-topic";
@@ -72,10 +72,6 @@ const OUT_OF_RANGE = text(
 /** Another error, such as a denial, is left to the commit, whose response names it. */
 const isReplaced = ({ topicId }: OffsetChange, topic: Topic | undefined): boolean =>
   !topic || isAbsent(topic) || (topicId !== undefined && topic.id !== topicId && (!topic.error || !!topic.id));
-
-/** The leader epoch is left out: a consumer that has read nothing may commit its position again with one. */
-const isSameCommit = (one: Commit | undefined, other: Commit | undefined): boolean =>
-  one?.offset === other?.offset && one?.metadata === other?.metadata;
 
 const notRestored = (what: Text | string, why: Text): Text => text("Not restored: {0}. {1}", what, why);
 

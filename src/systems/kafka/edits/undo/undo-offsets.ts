@@ -43,6 +43,7 @@ export async function draftOffsetsUndo(
     writes: [],
     warnings,
     detail: [],
+    lacksConditionalWrite: true,
     button: text("Undo"),
     review: { title: text("New offsets"), text: formatReview(undoable) },
     async run(now, progress, copy) {

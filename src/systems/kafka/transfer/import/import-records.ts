@@ -19,6 +19,7 @@ import { RecordSender } from "./record-sender";
 import { formatResumePoint, parseResumeSeed } from "./resume-point";
 import { type Lane, Router } from "./router";
 import type { TopicCheck } from "./topic-check";
+import { assertSameRetention } from "./topic-limits";
 
 /** What planning has found out. It also holds for the rest of an interrupted import. */
 interface PlannedImport extends Pick<EditPlan, "destroys" | "sideEffects" | "sideLosses"> {
@@ -116,6 +117,7 @@ function buildDraft(plan: PlannedImport): CheckedDraft<KafkaEditContext> {
     button,
     destroys,
     sideLosses,
+    lacksConditionalWrite: [...router.destinations.values()].some(({ limits }) => limits.isCompacted !== false),
     undo: NO_UNDO_OF_RECORDS,
     sideEffects,
     writes: [],
@@ -185,6 +187,7 @@ async function applyImport(
   signal: AbortSignal,
 ): Promise<DraftOutcome<KafkaEditContext>> {
   const { router, digest, file } = plan;
+  for (const { topic, limits } of router.destinations.values()) await assertSameRetention(context, topic.name, limits);
   const lanes = router.lanes.filter((lane) => lane.total > lane.passed);
   const total = countUnsent(lanes);
   const meter = new Meter(progress, total);

@@ -1,6 +1,6 @@
 import { Failure, isFailure } from "../../../../core/failure";
 import { plural, text } from "../../../../core/text";
-import { type KafkaEditContext, refusal, UncertainFailure, uncertainResponse } from "../../edits/context";
+import { comparing, type KafkaEditContext, refusal, UncertainFailure, uncertainResponse } from "../../edits/context";
 import { BatchBuilder, compressBatch, estimateSize } from "../../edits/produce/record-batch";
 import { mayBeWritten, nothingWritten, produce } from "../../edits/produce/write-record";
 import type { RecordFile } from "../files/record-file";
@@ -20,6 +20,8 @@ interface Batch {
   readonly memory: Buffer;
   /** without its content, which shares its memory with its neighbors in the file */
   readonly first: FileRecord;
+  /** Empty unless the topic has a `watch`. */
+  readonly keys: Buffer[];
 }
 
 /** Gets the number of records of each batch: before its request, and after its confirmation. */
@@ -101,9 +103,11 @@ export class RecordSender {
         builder: new BatchBuilder(memory),
         memory,
         first: { ...record, key: null, value: null, headers: NO_HEADERS },
+        keys: [],
       };
       this.batches.set(lane, batch);
     }
+    if (lane.destination.watch && record.key) batch.keys.push(Buffer.from(record.key));
     const { timestamp = now } = record;
     batch.builder.add(record, this.router.renews(lane.destination.limits, Number(timestamp)) ? now : timestamp);
     if (batch.builder.size > maxBytes) this.enqueue(batch);
@@ -118,12 +122,13 @@ export class RecordSender {
     this.queue.push(sending);
   }
 
-  private async sendBatch({ lane, builder, memory, first }: Batch): Promise<void> {
+  private async sendBatch({ lane, builder, memory, first, keys }: Batch): Promise<void> {
     if (this.isStopped) return;
     const { count, size } = builder;
     this.listener.onSending(count);
     try {
-      const firstOffset = await this.write(lane, builder.finish());
+      const firstOffset = await this.write(lane, builder.finish(), keys);
+      lane.destination.watch?.noteOwn(lane.partition, firstOffset, count);
       this.lastOffsets.set(lane, firstOffset + BigInt(count - 1));
       lane.passed += count;
       this.spareMemory.push(memory);
@@ -135,6 +140,7 @@ export class RecordSender {
       if (error instanceof UncertainFailure) {
         lane.passed += count;
         this.unconfirmed = { lane, count };
+        lane.destination.watch?.forgetPosition(lane.partition);
         this.failure = error.about(
           plural(
             count,
@@ -155,17 +161,18 @@ export class RecordSender {
   }
 
   /** Writes all records of a batch or none, and returns the first offset. Throws an `UncertainFailure` if in doubt. */
-  private async write(lane: Lane, batch: Buffer, isCompressed = false): Promise<bigint> {
+  private async write(lane: Lane, batch: Buffer, keys: readonly Buffer[], isCompressed = false): Promise<bigint> {
     const {
-      destination: { topic },
+      destination: { topic, watch },
       partition,
     } = lane;
-    const produced = await produce(this.context, { topic, partition, byKey: true }, batch);
+    const context = comparing(this.context, async () => watch?.assertUnwritten(this.context, partition, keys));
+    const produced = await produce(context, { topic, partition, byKey: true }, batch);
     if (!produced.error) return produced.offset;
     if (mayBeWritten(produced)) throw uncertainResponse(produced.error, produced.message);
     const failure = refusal(produced.error, nothingWritten(topic.name, partition), produced.message);
     // max.message.bytes limits the batch as it is compressed.
-    if (failure.code === "tooLarge" && !isCompressed) return this.write(lane, await compressBatch(batch), true);
+    if (failure.code === "tooLarge" && !isCompressed) return this.write(lane, await compressBatch(batch), keys, true);
     throw failure;
   }
 }

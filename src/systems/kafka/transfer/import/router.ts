@@ -9,6 +9,7 @@ import { foreignResumePoint } from "../../../kit/transfer/resume";
 import { needPartition, type Topic } from "../../client/metadata";
 import type { KafkaEditContext } from "../../edits/context";
 import { inferKeyRule, type KeyRule, placeKey } from "../../edits/produce/key-placement";
+import { KeyWatch } from "../../edits/produce/key-watch";
 import { type SampledRecord, sampleTopic } from "../../edits/produce/topic-sample";
 import { writableTopic } from "../../edits/produce/write-record";
 import { topicNameProblem } from "../../edits/typed";
@@ -26,6 +27,8 @@ export interface Destination {
   readonly limits: TopicLimits;
   readonly sample: readonly SampledRecord[] | undefined;
   readonly keyRule: KeyRule;
+  /** Present if the topic is compacted, and the user may read it. */
+  readonly watch: KeyWatch | undefined;
   readonly lanes: readonly Lane[];
   /** by the topic that records come from */
   readonly schemas: Map<string | undefined, SchemaMap>;
@@ -127,7 +130,8 @@ export class Router {
     const [limits, sample] = await Promise.all([readLimits(context, name), sampleTopic(context, topic)]);
     const lanes: Lane[] = [];
     const keyRule = resumed?.keyRule ?? inferKeyRule(length, sample);
-    const destination = { topic, limits, sample, keyRule, lanes, schemas: new Map() };
+    const watch = limits.isCompacted && sample ? await KeyWatch.start(context, topic) : undefined;
+    const destination = { topic, limits, sample, keyRule, watch, lanes, schemas: new Map() };
     for (let partition = 0; partition < length; partition++)
       lanes.push({ destination, partition, total: 0, seen: 0, passed: resumed?.passed[partition] ?? 0 });
     this.destinations.set(name, destination);

@@ -1,6 +1,8 @@
+import { text } from "../../../../core/text";
 import { DAY_MS } from "../../../../core/time-units";
 import { fetchTopicConfig } from "../../client/configs";
 import type { KafkaEditContext } from "../../edits/context";
+import { outdatedPlan } from "../../edits/planned-topic";
 import { optionalRead } from "../../edits/produce/topic-sample";
 
 /** The settings by which a topic refuses, changes or deletes records. A limit that is off or unknown is infinite. */
@@ -37,6 +39,18 @@ export async function readLimits(context: KafkaEditContext, topic: string): Prom
     maxAgeMs: orDifference(readLimit("message.timestamp.before.max.ms")),
     maxAheadMs: orDifference(readLimit("message.timestamp.after.max.ms")),
   };
+}
+
+/** Rejects if the topic now deletes records sooner than the plan has assumed. */
+export async function assertSameRetention(context: KafkaEditContext, topic: string, planned: TopicLimits) {
+  if (planned.isCompacted === undefined) return;
+  const { isCompacted, retentionMs, retentionBytes } = await readLimits(context, topic);
+  if (
+    (isCompacted && !planned.isCompacted) ||
+    retentionMs < planned.retentionMs ||
+    retentionBytes < planned.retentionBytes
+  )
+    throw outdatedPlan(text("Nothing was changed."), text("The retention of {0} has changed in the meantime.", topic));
 }
 
 /** Kafka's default, which is assumed for a topic whose settings cannot be read. */

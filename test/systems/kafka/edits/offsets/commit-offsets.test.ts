@@ -1,7 +1,11 @@
 import assert from "node:assert/strict";
 import { Fields, type Struct } from "../../../../../src/systems/kafka/client/protocol/schema";
 import type { KafkaEditContext } from "../../../../../src/systems/kafka/edits/context";
-import { commitOffsets, NO_COMMIT } from "../../../../../src/systems/kafka/edits/offsets/commit-offsets";
+import {
+  commitOffsets,
+  type GroupState,
+  NO_COMMIT,
+} from "../../../../../src/systems/kafka/edits/offsets/commit-offsets";
 import { planReset } from "../../../../../src/systems/kafka/edits/offsets/reset-plan";
 import { told } from "../../../../support/editor";
 import { NEVER } from "../../../../support/session";
@@ -12,6 +16,8 @@ const movesOf = (...places: readonly (readonly [topic: string, partition: number
     places.map(([topic, partition]) => ({ topic, partition, start: 0n, end: 5n })),
   ).moves;
 const MOVES = movesOf(["a", 0], ["a", 1], ["b", 7]);
+
+const GROUP = { id: "g", coordinator: 1 } as GroupState;
 
 /** What is told where the coordinator answers with these codes, by `topic/partition`; undefined: it leaves one out. */
 async function outcome(codes: Readonly<Record<string, number | undefined>>, moves = MOVES): Promise<string[]> {
@@ -29,12 +35,7 @@ async function outcome(codes: Readonly<Record<string, number | undefined>>, move
     signal: NEVER,
     send: async (_broker, _api, _fields, read) => read(new Fields(answer)),
   };
-  const result = await commitOffsets(
-    context as KafkaEditContext,
-    { id: "g", coordinator: 1, commits: new Map() },
-    moves,
-    () => {},
-  );
+  const result = await commitOffsets(context as KafkaEditContext, GROUP, moves, () => {});
   return told({ ...result, changed: [] });
 }
 
@@ -68,8 +69,7 @@ describe("committing the offsets of a plan", () => {
       read(new Fields({ errorCode: GROUP_AUTHORIZATION_FAILED, topics: [] }));
     const then = NO_COMMIT;
     const removals = [{ topic: "a", partition: 0, then }];
-    const group = { id: "g", coordinator: 1, commits: new Map() };
-    const result = await commitOffsets({ signal: NEVER, send } as KafkaEditContext, group, removals, () => {});
+    const result = await commitOffsets({ signal: NEVER, send } as KafkaEditContext, GROUP, removals, () => {});
     assert.match(result.failed[0]?.message ?? "", /Delete permission on the group g\.$/);
     assert.deepEqual([result.confirmed, result.untouched], [[], removals]);
   });

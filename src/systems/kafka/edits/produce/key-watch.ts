@@ -1,0 +1,94 @@
+import { shown } from "../../../../core/bytes";
+import { getOrCreate } from "../../../../core/collections/group-by";
+import { text } from "../../../../core/text";
+import { abbreviateNames } from "../../../../core/wording/abbreviate-names";
+import { DigestMap } from "../../../kit/transfer/digest-map";
+import type { Cluster } from "../../client/cluster";
+import { type Topic, withLeader } from "../../client/metadata";
+import { LATEST, listOffsets, partitionText } from "../../client/offsets";
+import { ErrorCode, responseFailure } from "../../client/protocol/errors";
+import { readPage } from "../../records/read-page";
+import type { KafkaEditContext } from "../context";
+import { outdatedPlan } from "../planned-topic";
+import { optionalRead } from "./topic-sample";
+import { nothingWritten } from "./write-record";
+
+const MAX_SHOWN_KEY_BYTES = 100;
+
+/** In a compacted topic, a record destroys its key's value. This finds the keys that others have written since a plan. */
+export class KeyWatch {
+  private readonly written = new DigestMap();
+  /** By partition, the ends of our own batches that lie ahead, by their first offsets. */
+  private readonly own = new Map<number, Map<bigint, bigint>>();
+
+  /** @param positions by partition, the first offset that has not been read */
+  private constructor(
+    private readonly topic: Topic,
+    private readonly positions: Map<number, bigint>,
+  ) {}
+
+  /** Undefined if the ends of the topic cannot be read. */
+  static async start(context: KafkaEditContext, topic: Topic): Promise<KeyWatch | undefined> {
+    const ends = await optionalRead(context, topic.name, (cluster) => listOffsets(cluster, [topic], LATEST, 0));
+    const positions = new Map<number, bigint>();
+    for (const [partition, { offset }] of ends?.found.get(topic.name) ?? [])
+      if (offset !== undefined) positions.set(partition, offset);
+    return ends && new KeyWatch(topic, positions);
+  }
+
+  /** Rejects if another client has written one of these keys. It does so once for each write, so that the user can go on. */
+  async assertUnwritten(context: KafkaEditContext, partition: number, keys: readonly Buffer[]): Promise<void> {
+    await this.catchUp(context, partition);
+    const contested = keys.filter((key) => this.written.get(key, partition) && this.written.set(key, 0, partition));
+    if (!contested.length) return;
+    const names = abbreviateNames(contested.map((key) => shown(key.subarray(0, MAX_SHOWN_KEY_BYTES))));
+    throw outdatedPlan(
+      nothingWritten(this.topic.name, partition),
+      text(
+        "Another client has written these keys in the meantime, and compaction would discard its values: {0}.",
+        names,
+      ),
+    );
+  }
+
+  noteOwn(partition: number, first: bigint, count: number): void {
+    getOrCreate(this.own, partition, () => new Map()).set(first, first + BigInt(count));
+  }
+
+  /** Leaves out what the partition has now, as after a batch that may or may not have arrived. */
+  forgetPosition(partition: number): void {
+    this.positions.delete(partition);
+  }
+
+  private async catchUp(context: KafkaEditContext, partition: number): Promise<void> {
+    const { name: topic, id: topicId } = this.topic;
+    const end = await context.look((cluster) => this.fetchEnd(cluster, partition));
+    const own = this.own.get(partition) ?? new Map<bigint, bigint>();
+    let from = this.positions.get(partition) ?? end;
+    while (from < end) {
+      const afterOwn = own.get(from);
+      if (afterOwn === undefined) {
+        const to = [...own.keys()].find((first) => first > from && first < end) ?? end;
+        const page = await context.look((cluster) => readPage(cluster, { topic, topicId, partition, from, to }));
+        for (const { key } of page.records) if (key) this.written.set(Buffer.from(key), 1, partition);
+        from = page.next;
+      } else {
+        own.delete(from);
+        from = afterOwn;
+      }
+      this.positions.set(partition, from);
+    }
+    this.positions.set(partition, from);
+  }
+
+  private fetchEnd(cluster: Cluster, partition: number): Promise<bigint> {
+    const name = { topic: this.topic.name, partition };
+    return withLeader(cluster, name, async (leader) => {
+      const wanted = { name: name.topic, partitions: [{ index: partition, leader }] };
+      const { found, failures } = await listOffsets(cluster, [wanted], LATEST, 0);
+      const { offset, error = ErrorCode.UNKNOWN_SERVER_ERROR } = found.get(name.topic)?.get(partition) ?? {};
+      if (offset !== undefined) return offset;
+      throw failures.get(leader) ?? responseFailure(error, partitionText(name));
+    });
+  }
+}
