@@ -172,6 +172,23 @@ export interface StoredEdit {
   readonly address: string;
 }
 
+/** The `globalState` key of a `StoredSend[]`, oldest first. */
+export const SENT_RECORDS_KEY = "sentRecords";
+
+/** The records of one partition that one edit has sent again. It has neither keys nor values. */
+export interface StoredSend {
+  /** The address of the partition. */
+  readonly from: string;
+  /** The address of the topic that got the copies. */
+  readonly to: string;
+  /** When they were sent, in milliseconds since 1970. */
+  readonly at: number;
+  /** The first and the last offset of each range, in ascending order. */
+  readonly offsets: readonly (readonly [first: string, last: string])[];
+  /** The range of their timestamps. A record outside of it belongs to a later topic of the same name. */
+  readonly times: readonly [earliest: number, latest: number];
+}
+
 /** The `globalState` key of a `StoredFavorite[]`. */
 export const FAVORITES_KEY = "favorites";
 

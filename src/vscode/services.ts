@@ -22,10 +22,12 @@ import {
   PREVIOUS_RUNS_KEY,
   PROGRAM_RUNS_KEY,
   RELAY_ANSWERS_KEY,
+  SENT_RECORDS_KEY,
 } from "../connections/stored";
 import { shown } from "../core/bytes";
 import { systemClock } from "../core/deadline";
 import { formatVersions } from "../core/versions";
+import { SentRecords } from "../observer/edits/transfer/sent-records";
 import { createObserver, type Observer } from "../observer/observer";
 import { findSystem } from "../systems/index";
 import { Interruptions } from "./access/interruptions";
@@ -75,6 +77,7 @@ export interface Services {
   readonly following: Following;
   readonly openingTabs: OpeningTabs;
   readonly wantedRows: WantedRows;
+  readonly sentRecords: SentRecords;
   readonly badges: Badges;
   readonly menuRows: MenuRows;
   readonly maximized: MaximizedView;
@@ -219,6 +222,10 @@ export function createServices(context: ExtensionContext): Services {
     openingTabs,
     hasConnected,
     wantedRows: new WantedRows(),
+    sentRecords: new SentRecords({
+      load: () => context.globalState.get(SENT_RECORDS_KEY),
+      store: (sends) => context.globalState.update(SENT_RECORDS_KEY, sends),
+    }),
     badges: new Badges(systemClock),
     maximized: new MaximizedView(),
     menuRows: new MenuRows(systemClock, () => commands.executeCommand("list.toggleSelection")),

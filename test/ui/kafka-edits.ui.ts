@@ -387,8 +387,6 @@ describe("edits of Kafka in the workbench", () => {
       await view.menu(["shop", "Topics", DEAD, "0", "@0"], "Edit and Resend…");
       await workbench.editorText("wrong");
       await replace("wrong", "right");
-      await workbench.page.locator(".codelens-decoration:visible a", { hasText: "Change Topic…" }).click();
-      await workbench.page.locator(".quick-input-list .monaco-list-row", { hasText: "the original topic" }).click();
       await produceLens()
         .filter({ hasText: `${HOME}…` })
         .waitFor();

@@ -110,5 +110,25 @@ export interface ImportOptions {
      * headers.
      */
     readonly returnsAs?: "unchanged" | "firstAttempt";
+    readonly history?: SendHistory;
+    /** True to leave out the records that `history` knows. */
+    readonly skipsSent?: boolean;
   };
+}
+
+/** A record that is sent again, by its place in the source. */
+export interface SourceRecord {
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: bigint;
+  /** Its timestamp, which tells it from the record at that offset of a later topic with the same name. */
+  readonly time?: number;
+}
+
+/** What was sent from one connection to another, or to itself. */
+export interface SendHistory {
+  /** When a record was last sent to a topic. It ignores `add`, so that all passes over a file agree. */
+  findSent(record: SourceRecord, topic: string): number | undefined;
+  /** Gets the records whose copies a topic has confirmed. */
+  add(records: readonly SourceRecord[], topic: string): void;
 }

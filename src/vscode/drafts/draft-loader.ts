@@ -64,6 +64,7 @@ export class DraftLoader {
       produceDraft: async (uri?: Uri) => (await this.load()).produce(uri),
       sendDraft: async (uri?: Uri) => (await this.load()).produce(uri),
       changeDraftTopic: async (uri?: Uri) => (await this.load()).changeTopic(uri),
+      removeDraftFailureHeaders: async (uri?: Uri) => (await this.load()).removeFailureHeaders(uri),
       resetDraft: async (uri?: Uri) => (await this.load()).reset(uri),
       saveDraftToFile: async (uri?: Uri) => (await this.load()).saveToFile(uri),
       // The button in an editor's title passes its group as the second argument.

@@ -3,7 +3,7 @@
 import { findNodeAtLocation, getNodeValue, type Node, parseTree } from "jsonc-parser";
 import type { Address } from "../../core/address";
 import { Failure } from "../../core/failure";
-import { ORIGIN_HEADERS } from "../../core/frameworks/dead-letters";
+import { isFailureHeader, ORIGIN_HEADERS } from "../../core/frameworks/dead-letters";
 import { text } from "../../core/text";
 
 type Role = "key" | "value";
@@ -23,15 +23,34 @@ export function resolveTopic(opened: Address, content: string): Address {
   return topic === undefined || topic === opened.path[1] ? opened : toTopicAddress(opened, topic);
 }
 
+/** The name and the value of a header, which is a property or an element of a list. */
+const toPair = (header: Node) =>
+  header.type === "property" ? (header.children ?? []) : [find(header, "key"), find(header, "value")];
+
 /** The topic in which a dead letter failed last. Spring appends its headers at each failure. */
 export function findOriginalTopic(content: string): string | undefined {
-  const headers = find(parseTree(content), "headers");
-  const pairs = (headers?.children ?? []).map((one) =>
-    one.type === "property" ? (one.children ?? []) : [find(one, "key"), find(one, "value")],
-  );
+  const pairs = (find(parseTree(content), "headers")?.children ?? []).map(toPair);
   return ORIGIN_HEADERS.map((name) => pairs.findLast(([key]) => key?.value === name)?.[1])
     .map((value) => toName(value?.type === "array" ? value.children?.at(-1) : value))
     .find(Boolean);
+}
+
+/** The copy of a dead letter, addressed to the topic that it comes from. Any other record stays in its own. */
+export function toOrigin(content: string, own: string | undefined): string {
+  const origin = findOriginalTopic(content);
+  return origin === undefined || origin === own ? content : withTopic(content, origin);
+}
+
+/** The draft without the headers that a framework has added because the record failed. */
+export function asFirstAttempt(content: string): string {
+  const headers = find(parseTree(content), "headers");
+  const all = headers?.children ?? [];
+  const kept = all.filter((header) => !isFailureHeader(`${toPair(header)[0]?.value}`));
+  if (!headers || kept.length === all.length) return content;
+  const [open, close] = headers.type === "array" ? "[]" : "{}";
+  const lines = kept.map(({ offset, length }) => `\n    ${content.slice(offset, offset + length)}`);
+  const json = kept.length ? `${open}${lines.join(",")}\n  ${close}` : "{}";
+  return content.slice(0, headers.offset) + json + content.slice(headers.offset + headers.length);
 }
 
 /** The formats of another topic's template that differ from those that the draft names and uses. */

@@ -28,9 +28,10 @@ import { SECTION } from "../settings";
 import { askFormats, askTopic, CHANGE_TOPIC } from "./ask-topic";
 import { askTypes } from "./ask-types";
 import { DraftFiles } from "./draft-files";
-import { listOtherFormats, resolveTopic, toTopicAddress, withTopic } from "./draft-topic";
+import { asFirstAttempt, listOtherFormats, resolveTopic, toOrigin, toTopicAddress, withTopic } from "./draft-topic";
 import { DraftValidation } from "./draft-validation";
 import { registerRecordCompletion } from "./record-completion";
+import { rememberingSend } from "./remember-send";
 import { replaceText } from "./replace-text";
 import { SAVE_TO_FILE, saveDrafts } from "./save-to-file";
 
@@ -107,7 +108,11 @@ export class Drafts implements Disposable {
       if (!edit) throw nothingAt(target);
       if (document.isDirty) await document.save();
       void this.validation.update(document);
-      await this.host.editor.run(edit, [target], { document: Buffer.from(content) });
+      const { observer, sentRecords } = this.host.services;
+      const isCopy = edit.id === "editAndResend" && observer.connection(target)?.profile.access === "edit";
+      const source = isCopy ? await observer.loadEdits(target, new AbortController().signal) : undefined;
+      const remembering = source && rememberingSend(source, sentRecords, draftTarget(document.uri), target);
+      await this.host.editor.run(edit, [target], { document: Buffer.from(content) }, remembering);
     } finally {
       this.producing.delete(key);
     }
@@ -122,6 +127,11 @@ export class Drafts implements Disposable {
     const { content } = await this.template(toTopicAddress(current, topic));
     const formats = await askFormats(topic, listOtherFormats(document.getText(), content));
     if (formats) await replaceText(document, withTopic(document.getText(), topic, formats));
+  }
+
+  async removeFailureHeaders(uri?: Uri): Promise<void> {
+    const document = await draftAt(uri);
+    if (document && isRecordDraft(document.uri)) await replaceText(document, asFirstAttempt(document.getText()));
   }
 
   async saveToFile(uri?: Uri): Promise<void> {
@@ -142,9 +152,12 @@ export class Drafts implements Disposable {
     this.registrations.dispose();
   }
 
-  private template(address: Address): Promise<Template> {
+  private async template(address: Address): Promise<Template> {
     const { signal } = new AbortController();
-    return this.host.services.observer.withEdits(address, signal, (edits, inner) => edits.template?.(address, inner));
+    const { observer } = this.host.services;
+    const template = await observer.withEdits(address, signal, (edits, inner) => edits.template?.(address, inner));
+    const isRecord = template.isCopy && address.path[0] === "topics";
+    return isRecord ? { ...template, content: toOrigin(template.content, address.path[1]) } : template;
   }
 }
 
@@ -173,6 +186,9 @@ function buildLenses(document: TextDocument): CodeLens[] {
     new CodeLens(new Range(0, 0, 0, 0), { title, command: `${SECTION}.${id}`, arguments: [uri] });
   return [
     lens("produceDraft", `$(play) ${escapeMarkup(localize(label))}`),
+    ...(isRecordDraft(uri) && asFirstAttempt(document.getText()) !== document.getText()
+      ? [lens("removeDraftFailureHeaders", l10n.t("Make It a First Attempt"))]
+      : []),
     ...(isRecordDraft(uri)
       ? [lens("changeDraftTopic", localize(CHANGE_TOPIC)), lens("saveDraftToFile", localize(SAVE_TO_FILE))]
       : []),

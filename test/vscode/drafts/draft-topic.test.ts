@@ -2,7 +2,14 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { parse } from "jsonc-parser";
 import { child, root } from "../../../src/core/address";
-import { findOriginalTopic, listOtherFormats, resolveTopic, withTopic } from "../../../src/vscode/drafts/draft-topic";
+import {
+  asFirstAttempt,
+  findOriginalTopic,
+  listOtherFormats,
+  resolveTopic,
+  toOrigin,
+  withTopic,
+} from "../../../src/vscode/drafts/draft-topic";
 
 const RECORD = child(root("p", "kafka"), "topics", "payments.dlq", "0", "7");
 
@@ -38,6 +45,24 @@ describe("the topic of a draft", () => {
     assert.equal(offer("81a16101", "hex", "plain"), 0);
     assert.equal(offer(bytes, { id: 1 }, { id: 2 }), 1);
     assert.equal(offer({ ...bytes, a: 1 }, "plain", "gzip > json"), 1);
+  });
+
+  it("is the origin of a dead letter, whose failure headers can be removed", () => {
+    const pairs = { tenant: "a", "kafka_dlt-original-topic": "orders", "retry_topic-attempts": "4" };
+    const list = Object.entries(pairs).map(([key, value]) => ({ key, value }));
+    for (const [headers, kept] of [
+      [pairs, { tenant: "a" }],
+      [list, [{ key: "tenant", value: "a" }]],
+      [list.slice(1), {}],
+    ]) {
+      const copy = JSON.stringify({ headers, value: 1 });
+      assert.equal(toOrigin(copy, "orders"), copy);
+      assert.deepEqual(JSON.parse(asFirstAttempt(toOrigin(copy, "dead"))), {
+        topic: "orders",
+        headers: kept,
+        value: 1,
+      });
+    }
   });
 
   it("is suggested by the last header that names the origin", () => {

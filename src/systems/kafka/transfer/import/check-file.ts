@@ -14,6 +14,8 @@ export interface CheckedFile {
   /** of the topics, and of the sizes, times and partitions of the records */
   readonly digest: number;
   readonly aborted: number;
+  /** The records of a replay that were sent before, and the last time of that. */
+  readonly sent: { readonly records: number; readonly at: number };
   /** where each record of a Send Again goes, unless there are too many to review */
   readonly routes: readonly (readonly [from: string, to: string])[];
 }
@@ -24,12 +26,19 @@ export async function checkFile(context: KafkaEditContext, file: RecordFile, rou
   const routes: [string, string][] = [];
   const slice = new TimeSlice();
   let [digest, aborted] = [0, 0];
+  const sent = { records: 0, at: 0 };
   for await (const page of file.read(context.signal, false))
     for (const entry of page) {
       if (!("line" in entry)) {
         if ("abortedRecords" in entry) aborted += entry.abortedRecords;
         else router.addNote(entry);
         continue;
+      }
+      const sentAt = router.findSent(entry);
+      if (sentAt !== undefined) {
+        sent.records++;
+        sent.at = Math.max(sent.at, sentAt);
+        if (router.skips(entry)) continue;
       }
       const preparing = router.prepare(context, entry);
       if (preparing) await preparing;
@@ -47,7 +56,13 @@ export async function checkFile(context: KafkaEditContext, file: RecordFile, rou
     }
   if (router.discardStaleRoutes()) return checkFile(context, file, router);
   for (const { topic } of router.destinations.values()) digest = crc32(`${topic.name} ${topic.id}`, digest >>> 0);
-  return { topics: [...checks.values()], digest, aborted, routes: routes.length > MAX_LISTED_ROUTES ? [] : routes };
+  return {
+    topics: [...checks.values()],
+    digest,
+    aborted,
+    sent,
+    routes: routes.length > MAX_LISTED_ROUTES ? [] : routes,
+  };
 }
 
 const advanceDigest = (digest: number, { record, lane }: RoutedRecord): number =>

@@ -3,6 +3,7 @@ import type { Address } from "../../../../core/address";
 import type { EditPlan, EditStep, ValuePreview } from "../../../../core/contract/edit";
 import type { ImportInput, ImportOptions } from "../../../../core/contract/transfer";
 import { asRoutine } from "../../../../core/edits/routine";
+import { describeSentBefore } from "../../../../core/edits/sent-before";
 import { count, plural, type Text, text, verbatim } from "../../../../core/text";
 import { portion } from "../../../../core/wording/quantity";
 import { type CheckedDraft, type DraftOutcome, invalid, Meter, reviewList } from "../../../kit/edits";
@@ -46,7 +47,7 @@ export async function draftImport(
   const chosen = router.target.topic === undefined ? undefined : await openTopic(router.target.topic);
   const seed = parseResumeSeed(options.resumeAt);
   const file = await openRecordFile(input, { target: chosen, openTopic, seed }, options, signal);
-  const { topics, digest: outline, aborted, routes } = await checkFile(context, file, router);
+  const { topics, digest: outline, aborted, sent, routes } = await checkFile(context, file, router);
   const digest = crc32(`${input.checksum}`, outline >>> 0);
   if (
     options.resumeAt !== undefined &&
@@ -62,6 +63,8 @@ export async function draftImport(
         ),
       ]
     : [];
+  const repeated = options.sendAgain?.skipsSent ? 0 : sent.records;
+  if (sent.records && !repeated) sideEffects.push(describeSkipped(sent.records));
   const [first] = topics;
   if (!first)
     throw invalid(text("There are no records to send."), sideEffects[0] ?? input.summary?.gaps.map(verbatim)[0]);
@@ -80,6 +83,10 @@ export async function draftImport(
   const sideLosses = (await Promise.all(topics.map(({ retention }) => retention.predictLosses(context)))).flat();
   return {
     ...buildDraft({ session, file, router, digest, destroys, sideEffects, sideLosses }),
+    ...(repeated > 0 && {
+      summary: describeSentBefore(repeated, sent.at),
+      repeats: repeated < countUnsent(router.lanes) ? "some" : "all",
+    }),
     hasExpiredRecords: topics.some(({ retention }) => retention.expired > 0),
     ...(routes.length === 1 && { question: text("Send {0} again?", routes[0]?.[0] ?? "") }),
     writes: countUnsent(router.lanes) === 1 ? await first.buildPreviews() : await previewGenerated(file, first),
@@ -105,6 +112,9 @@ function wordQuestion(
   if (produce) return [plural(total, "Produce 1 record?", "Produce {0} records?"), text("Produce")];
   return [plural(total, "Import 1 record?", "Import {0} records?"), text("Import")];
 }
+
+const describeSkipped = (records: number): Text =>
+  plural(records, "Skips 1 record that was sent before.", "Skips {0} records that were sent before.");
 
 const countUnsent = (lanes: readonly Lane[]): number =>
   lanes.reduce((sum, { total, passed }) => sum + total - passed, 0);
@@ -141,7 +151,7 @@ function* describeWrites({ router, file }: PlannedImport): Generator<Text> {
     if (countUnsent(lanes)) yield areFew ? asRoutine(line) : line;
   }
   const passed = router.lanes.reduce((sum, lane) => sum + lane.passed, 0);
-  if (passed) yield plural(passed, "Skips 1 record that was sent before.", "Skips {0} records that were sent before.");
+  if (passed) yield describeSkipped(passed);
   if (sendAgain?.returnsAs === "firstAttempt") yield text("Retry and error headers are removed.");
   if (!file.isEncoded)
     yield newTimestamps === true

@@ -1,3 +1,4 @@
+import type { SourceRecord } from "../../../../core/contract/transfer";
 import { Failure, isFailure } from "../../../../core/failure";
 import { plural, text } from "../../../../core/text";
 import { comparing, type KafkaEditContext, refusal, UncertainFailure, uncertainResponse } from "../../edits/context";
@@ -5,7 +6,7 @@ import { BatchBuilder, compressBatch, estimateSize } from "../../edits/produce/r
 import { mayBeWritten, nothingWritten, produce } from "../../edits/produce/write-record";
 import type { RecordFile } from "../files/record-file";
 import { type FileRecord, NO_HEADERS } from "../lines";
-import type { Lane, RoutedRecord, Router } from "./router";
+import { type Lane, type RoutedRecord, type Router, toSourceRecord } from "./router";
 
 /** Brokers accept 1,000,012 bytes or more by default. */
 const MAX_BATCH_BYTES = 1_000_000;
@@ -22,6 +23,8 @@ interface Batch {
   readonly first: FileRecord;
   /** Empty unless the topic has a `watch`. */
   readonly keys: Buffer[];
+  /** Empty unless the import has a `history`. */
+  readonly sources: SourceRecord[];
 }
 
 /** Gets the number of records of each batch: before its request, and after its confirmation. */
@@ -82,8 +85,8 @@ export class RecordSender {
     for await (const page of file.read(this.signal, true)) {
       const now = Date.now();
       for (const entry of page)
-        if ("line" in entry) this.add(this.router.route(entry), now);
-        else this.router.addNote(entry);
+        if (!("line" in entry)) this.router.addNote(entry);
+        else if (!this.router.skips(entry)) this.add(this.router.route(entry), now);
       while (this.queue.length > (this.hasLargeBatch ? 0 : MAX_QUEUED_BATCHES)) await this.queue.shift();
       this.hasLargeBatch = false;
       if (this.isStopped) return;
@@ -104,10 +107,13 @@ export class RecordSender {
         memory,
         first: { ...record, key: null, value: null, headers: NO_HEADERS },
         keys: [],
+        sources: [],
       };
       this.batches.set(lane, batch);
     }
     if (lane.destination.watch && record.key) batch.keys.push(Buffer.from(record.key));
+    const source = this.router.options.sendAgain?.history && toSourceRecord(record);
+    if (source) batch.sources.push(source);
     const { timestamp = now } = record;
     batch.builder.add(record, this.router.renews(lane.destination.limits, Number(timestamp)) ? now : timestamp);
     if (batch.builder.size > maxBytes) this.enqueue(batch);
@@ -122,7 +128,7 @@ export class RecordSender {
     this.queue.push(sending);
   }
 
-  private async sendBatch({ lane, builder, memory, first, keys }: Batch): Promise<void> {
+  private async sendBatch({ lane, builder, memory, first, keys, sources }: Batch): Promise<void> {
     if (this.isStopped) return;
     const { count, size } = builder;
     this.listener.onSending(count);
@@ -133,6 +139,7 @@ export class RecordSender {
       lane.passed += count;
       this.spareMemory.push(memory);
       this.sent += count;
+      this.router.options.sendAgain?.history?.add(sources, lane.destination.topic.name);
       this.listener.onSent(count);
     } catch (error) {
       if (!isFailure(error)) throw error;

@@ -1,5 +1,5 @@
 import type { Address } from "../../../../core/address";
-import type { ImportInput, ImportOptions } from "../../../../core/contract/transfer";
+import type { ImportInput, ImportOptions, SourceRecord } from "../../../../core/contract/transfer";
 import { Failure, isFailure } from "../../../../core/failure";
 import { ORIGIN_HEADERS } from "../../../../core/frameworks/dead-letters";
 import { type Text, text, verbatim } from "../../../../core/text";
@@ -172,6 +172,17 @@ export class Router {
     return { record, lane, by };
   }
 
+  /** When a record of a replay was sent to its topic before. */
+  findSent(record: FileRecord): number | undefined {
+    const history = this.options.sendAgain?.history;
+    const source = history && toSourceRecord(record);
+    return source && history.findSent(source, this.chooseTopic(record));
+  }
+
+  skips(record: FileRecord): boolean {
+    return this.options.sendAgain?.skipsSent === true && this.findSent(record) !== undefined;
+  }
+
   /** Whether a record with this timestamp gets the time of the import instead. */
   renews(limits: TopicLimits, time: number): boolean {
     const { newTimestamps = false } = this.options;
@@ -210,3 +221,8 @@ export class Router {
       : undefined;
   }
 }
+
+export const toSourceRecord = ({ topic, partition, offset, timestamp }: FileRecord): SourceRecord | undefined =>
+  topic === undefined || partition === undefined || offset === undefined
+    ? undefined
+    : { topic, partition, offset: BigInt(offset), time: timestamp === undefined ? undefined : Number(timestamp) };

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { servers } from "../../../../../dev/servers/shared";
 import { utf8 } from "../../../../../src/core/bytes";
+import { SentRecords } from "../../../../../src/observer/edits/transfer/sent-records";
 import { planned } from "../../../../support/editor";
 import { say } from "../../../../support/session";
 import { at } from "../../opened";
@@ -41,6 +42,45 @@ describe("sending records again to a real Kafka", () => {
     assert.ok(rest);
     assert.equal((await apply(rest)).rest, undefined);
     assert.deepEqual(Object.values(await tools.offsets(topic, -1)), ["24000"]);
+  });
+
+  it("says which records were sent to the same topic before, also after a restart, and can skip them", async () => {
+    const [dead, topic, other] = [await newTopic("twice-dead"), await newTopic("twice"), await newTopic("scratch")];
+    const headers = { "kafka_dlt-original-topic": topic };
+    const letters = [..."abc"].map((value) => ({ value, headers }));
+    await tools.produce(dead, letters);
+    let stored = "null";
+    const load = () => JSON.parse(stored);
+    const store = async (sends: unknown) => {
+      stored = JSON.stringify(sends);
+    };
+    const openHistory = () => new SentRecords({ load, store }).openHistory(at(), at());
+    const plan = async (values: string, skipsSent = false) => {
+      const records = (await editor.records(dead)).filter(({ value }) =>
+        values.includes(`${Buffer.from(value ?? [])}`),
+      );
+      return editor.planSend(records, { returnsAs: "firstAttempt", history: openHistory(), skipsSent });
+    };
+    const first = await plan("ac");
+    assert.equal(first.repeats, undefined);
+    await apply(first);
+    assert.equal((await plan("ac")).repeats, "all");
+    const again = await plan("abc");
+    assert.equal(again.repeats, "some");
+    assert.match(planned(again), /2 of these were already sent, last at \d/);
+    await apply(await plan("abc", true));
+    const values = (await editor.records(topic)).map(({ value }) => `${Buffer.from(value ?? [])}`);
+    assert.deepEqual(values.sort(), ["a", "b", "c"]);
+
+    const content = await editor.export({ places: [at("topics", dead)] });
+    const elsewhere = await editor.planImport(content, other, {
+      copiedFrom: at(),
+      sendAgain: { history: openHistory() },
+    });
+    assert.equal(elsewhere.repeats, undefined);
+    await newTopic("twice-dead");
+    await tools.produce(dead, letters);
+    assert.equal((await plan("abc")).repeats, undefined, "The topic is a new one, whose offsets begin again.");
   });
 
   it("returns a dead letter to where it failed last, if asked without its retry headers", async () => {

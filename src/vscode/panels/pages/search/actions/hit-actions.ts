@@ -25,7 +25,7 @@ export const HIT_ACTIONS: ReadonlyMap<string, HitAction> = new Map<string, HitAc
   ["open", openHit],
   ["copyAddress", (_, { address }) => copy(toUri(address).toString(), localize(text("Address copied")))],
   ["compare", ({ services }, hit, { hits }) => compare(services.observer, hit, hits)],
-  ["send", (context, { address }) => sendAgain(context, { places: [address] })],
+  ["send", (context, hit) => sendAgain(context, { places: [hit.address] }, [hit])],
   ["editAndResend", (context, hit) => editAndResend(context, hit)],
   [PUBLISH.id, ({ editor }, { channel }) => channel && editor.run(PUBLISH, [channel])],
   ["hide", hide],

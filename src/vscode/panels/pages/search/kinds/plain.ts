@@ -12,6 +12,7 @@ import { buildMatchButtons } from "../actions/match-actions";
 import { isTransfer, offerTransfer, transferMatches } from "../actions/transfer-matches";
 import type { KindHost, SearchKind } from "../page/search-kind";
 import { PanelSearch } from "../reading/panel-search";
+import { buildFailureCells, buildFailureFacts, findLastSend } from "../rows/dead-letters";
 import { hitDetails } from "../rows/hit-details";
 import { searchFrame, searchTable } from "../rows/hit-rows";
 import { findHit, listHitMatches, markHitRow, readHitCell } from "../rows/hit-values";
@@ -21,7 +22,7 @@ import { exportCoverage } from "../rows/search-view";
 
 /** The search of any places, as in Find Everywhere. Its hits may be records, keys, files and messages at once. */
 export function createPlainKind({ context, formatPath, askScope, followHint }: KindHost): SearchKind {
-  const { observer } = context.services;
+  const { observer, sentRecords } = context.services;
   return {
     createSearch: (...parts) => new PanelSearch(...parts),
     frame(reader, address, snapshot, choices) {
@@ -37,10 +38,18 @@ export function createPlainKind({ context, formatPath, askScope, followHint }: K
         exports: offerTransfer("exportItems", observer, snapshot),
       };
     },
-    table: (snapshot, view) => searchTable(snapshot, view, formatPath),
+    table(snapshot, view) {
+      const write = new TableWriter(view.reader);
+      return searchTable(snapshot, view, formatPath, (hit) =>
+        buildFailureCells(hit, findLastSend(sentRecords, hit), write),
+      );
+    },
     details(snapshot, id, { reader }) {
       const hit = findHit(snapshot, id);
-      return hit && hitDetails(hit, reader, formatPath, snapshot.wanted);
+      if (!hit) return undefined;
+      const details = hitDetails(hit, reader, formatPath, snapshot.wanted);
+      const failure = buildFailureFacts(hit, findLastSend(sentRecords, hit), new TableWriter(reader));
+      return { ...details, sections: [...failure, ...details.sections] };
     },
     readCell: readHitCell,
     markRow: markHitRow,

@@ -11,7 +11,7 @@ import type { PageHost } from "./page-search";
 
 /** Connects pages to the editor's settings, edits and other panels. */
 export const createPageHost = (
-  { services: { observer, profiles, documents }, editor, report }: FeatureContext,
+  { services: { observer, profiles, documents, sentRecords }, editor, report }: FeatureContext,
   lag: LagService,
   showRange: PageHost["showRange"],
 ): PageHost => ({
@@ -30,6 +30,7 @@ export const createPageHost = (
   async showLag(group) {
     await commands.executeCommand(`${SECTION}.${lagFeature.show}`, toUri(group));
   },
+  onDidSend: (listener) => sentRecords.onDidChange(listener),
   onDidEdit(address, listener) {
     const listening = documents.onDidChangeFile((events) => {
       const changed = events.flatMap(({ uri }) => addressFromUriParts(uri) ?? []);

@@ -22,6 +22,8 @@ import { findScope } from "./page-histogram";
 /** What a page needs of the editor. */
 export interface PageHost
   extends Pick<PageReadingParts, "sessions" | "lag" | "lagIntervalMs" | "isProduction" | "clock"> {
+  /** Calls the listener when records were sent again, which their rows show. Returns a function that removes it. */
+  onDidSend?(listener: () => void): () => void;
   /** Expressions: what fulfils one of them is hidden. */
   listHidingRules(): readonly string[];
   /** Reports the first new match of a hidden page, or the failure that ended its search. */

@@ -46,6 +46,11 @@ export function createSearchPage(findKind: FindKind, host: PageHost): TabbedKind
         : undefined;
     },
     onePer: "address",
+    onDidChange: (listener) =>
+      host.onDidSend?.(() => {
+        tables = new WeakMap();
+        listener();
+      }) ?? (() => {}),
     needsRequest: (address) => findKind(address).needsRequest === true,
     listTabs,
     subscribe(address, options) {
@@ -93,7 +98,7 @@ export function createSearchPage(findKind: FindKind, host: PageHost): TabbedKind
 }
 
 /** New facts make a new snapshot every few seconds, for which thousands of rows need not be written again. */
-const tables = new WeakMap<PlacesSnapshot["places"], WeakMap<Choices, Promise<Table>>>();
+let tables = new WeakMap<PlacesSnapshot["places"], WeakMap<Choices, Promise<Table>>>();
 
 /** The search as the first tab. It has the page's histogram, and gets snapshots before it has found anything. */
 function createSearchTab(search: SearchKind): TabKind<PageSnapshot> {

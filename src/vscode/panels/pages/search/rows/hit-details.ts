@@ -44,6 +44,13 @@ export function hitDetails(
   const problems = (["key", "value"] as const).flatMap((role) => item.problem(role) ?? []);
   const isRecord = item.facts.has("offset");
   const form = describeForm(hit);
+  const isLong = ([, content]: (typeof headers)[number]) =>
+    typeof content === "string" && content.trim().includes("\n");
+  const shortHeaders = headers.filter((header) => !isLong(header));
+  // A header of several lines, such as a stack trace, has a section of its own.
+  const longHeaders = headers
+    .filter(isLong)
+    .map(([label, content], at) => code(`header ${at}`, verbatim(label), content));
   const name = Buffer.from(item.key ?? []).toString();
   const ofKey = describeKey(hit);
   const facts = write.facts("facts", [
@@ -103,14 +110,15 @@ export function hitDetails(
           ]
         : []),
       ...(isRecord && item.key ? [code("key", text("Key"), key)] : []),
-      ...(headers.length
+      ...longHeaders,
+      ...(shortHeaders.length
         ? [
             {
               kind: "facts",
               id: "headers",
               title: write.say(text("Headers")),
               showsMatches: true,
-              facts: headers.map(([label, content]) => ({
+              facts: shortHeaders.map(([label, content]) => ({
                 label,
                 value: typeof content === "string" ? content : decodedLine(content, 2_000),
               })),

@@ -3,6 +3,7 @@
 import { clip, isReadable, utf8 } from "../../../../../core/bytes";
 import { getOrCreate } from "../../../../../core/collections/group-by";
 import type { SearchedItem, SearchHit } from "../../../../../core/contract/search";
+import { isFailureHeader, ORIGIN_HEADERS } from "../../../../../core/frameworks/dead-letters";
 import type { Decoded } from "../../../../../core/values/decoded";
 import { parseField } from "../../../../../features/search/fields";
 import { isDatabaseItem, toReadableValue } from "../../../../../features/search/readable-fields";
@@ -21,6 +22,7 @@ import {
 } from "../../../frame/field-columns";
 import type { RowView } from "../../../frame/kind";
 import type { PlacesSnapshot } from "../reading/snapshot";
+import { findDeadLetter } from "./dead-letters";
 
 export const PREFIX = "value.";
 /** The number of hits from which columns are chosen. */
@@ -28,7 +30,7 @@ const SAMPLES = 200;
 /** The number of field columns that are usually in sight in a split editor. */
 const IN_SIGHT = 3;
 
-/** Frameworks add a dozen headers to a dead letter. The Columns menu has the rest. */
+/** The Columns menu has the rest. */
 const MAX_HEADERS = 4;
 
 type Wanted = NonNullable<PlacesSnapshot["wanted"]>;
@@ -85,10 +87,12 @@ export async function selectFields(
 
 /** The headers that at least half of the records have as one line of text, which a stack trace or schema ID is not. */
 function selectHeaders(hits: readonly SearchHit[], memory: FieldColumns): readonly Column[] {
-  const samples = hits.map(({ item }): RowFields => {
+  const samples = hits.map((hit): RowFields => {
     const fields = new Map<string, FieldValue>();
-    for (const { key, value: bytes } of item.headers) {
-      const name = utf8(key);
+    for (const { key, value: bytes } of hit.item.headers) {
+      const name = utf8(key) ?? "";
+      // The columns Reason and Origin stand for these.
+      if (findDeadLetter(hit) && (isFailureHeader(name) || ORIGIN_HEADERS.includes(name))) continue;
       const value = bytes && bytes.length <= MAX_CELL_LENGTH && isReadable(bytes) ? utf8(bytes) : undefined;
       if (name && value && !value.includes("\n")) fields.set(`headers.${name}`, { path: [], value });
     }

@@ -13,6 +13,7 @@ import { formatCell, MAX_CELL_LENGTH } from "../../../frame/field-columns";
 import type { FrameParts, PageItem, PageRow, RowView, Table } from "../../../frame/kind";
 import { TableWriter } from "../../../frame/table-writer";
 import type { PlacesSnapshot } from "../reading/snapshot";
+import { listFailureColumns } from "./dead-letters";
 import { describeForm } from "./form-titles";
 import { buildHitFieldCells, hasValueField, selectFields } from "./hit-fields";
 import { UNREAD_VALUES } from "./hit-keys";
@@ -84,6 +85,7 @@ export function searchFrame(
         priority: 3,
         optional: true,
       }),
+      ...(snapshot?.hits.some(({ item }) => item.facts.has("offset")) ? listFailureColumns(write) : []),
       write.column("place", text("Place"), {
         grow: 3,
         minWidth: hasSeveralPlaces ? 170 : 110,

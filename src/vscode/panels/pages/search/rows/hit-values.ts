@@ -1,4 +1,5 @@
 // The whole values behind the cells of a search, for its loaded rows and for all its matches.
+
 import type { Address } from "../../../../../core/address";
 import { getOrCreate } from "../../../../../core/collections/group-by";
 import type { SearchedItem, SearchHit } from "../../../../../core/contract/search";
@@ -19,6 +20,7 @@ import type { CellValue, Matches, RowView } from "../../../frame/kind";
 import { findSearchOffer, isTransient } from "../../../frame/place-offer";
 import { createIndex, toIsoTime } from "../../../frame/values/cell-value";
 import type { PlacesSnapshot } from "../reading/snapshot";
+import { findDeadLetter } from "./dead-letters";
 import { readFields } from "./hit-fields";
 import { findEntryFact, formatHitPlace } from "./hit-rows";
 import { findHitTime } from "./hit-time";
@@ -68,6 +70,11 @@ async function readValue(hit: SearchHit, column: string): Promise<CellValue | un
       return hit.unread || !(item.value || item.facts.size)
         ? { value: null, isPart: true }
         : { ...(await readWhole(item, "value")), isPart: item.isPart };
+    case "reason":
+    case "origin": {
+      const value = findDeadLetter(hit)?.[column];
+      return value === undefined ? undefined : { value };
+    }
     case "ttl": {
       const seconds = item.facts.get("key.ttl");
       if (seconds === null) return { value: "never", condition: "key.ttl is null" };

@@ -1,0 +1,16 @@
+import { clockTime, plural, type Text, time } from "../text";
+import { HOUR_MS } from "../time-units";
+
+/** For so long, a time of day needs no date. */
+const RECENT_MS = 12 * HOUR_MS;
+
+export const formatSendTime = (at: number) => (Date.now() - at < RECENT_MS ? clockTime(at) : time(at));
+
+/** Warns that records were sent to the same topic before. @param at the last such time */
+export const describeSentBefore = (records: number, at: number): Text =>
+  plural(
+    records,
+    "1 of these was already sent at {1}, so consumers would get it twice.",
+    "{0} of these were already sent, last at {1}, so consumers would get them twice.",
+    formatSendTime(at),
+  );
