@@ -1,5 +1,5 @@
 import type { Decoding, RegisteredSchema, SchemaRegistry, ValueSource } from "../../core/contract/decoding";
-import { hasCode } from "../../core/failure";
+import { Failure, hasCode } from "../../core/failure";
 import { isMirrorMakerRecord } from "../../core/frameworks/mirror-maker";
 import { type Text, text } from "../../core/text";
 import type { Decoded } from "../../core/values/decoded";
@@ -76,7 +76,9 @@ export class SchemaDecoder {
       const value = this.json(named);
       if (value !== undefined) return { format: [FORMATS.JSON], chosen: "content", value };
       if (isDoubtful) return undefined;
-      throw error;
+      if (hasRule || named.begin === 0) throw error;
+      const what = text("The bytes begin like the schema ID {0}, which the registry does not have.", `${named.id}`);
+      throw new Failure({ code: "notFound", what, cause: error });
     }
     const { schema, fit } = match;
     const mayBeLong = bytes.length === LONG_BYTES && named.begin > 0 && fit !== "own" && !hasRule;

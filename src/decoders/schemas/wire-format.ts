@@ -71,7 +71,7 @@ const MAX_ID_IN_EIGHT_BYTES = 50_000;
  * Registries count their IDs up from 1, or from 100,001 in Confluent Cloud. In contrast, a short text behind a length of
  * two bytes, as Java writes it, begins like an ID of at least 2²⁴, and so do nearly all random bytes behind a zero.
  */
-const MAX_LIKELY_ID = 2 ** 24 - 1;
+export const MAX_LIKELY_ID = 2 ** 24 - 1;
 
 /** Whether bytes begin like a frame, but with an ID so large that only a registry that has it makes them one. */
 export const hasUnlikelyId = ({ begin }: NamedSchema, bytes: Uint8Array): boolean =>

@@ -80,7 +80,10 @@ describe("the document of a Kafka record", () => {
     assert.equal(format.value, "base64");
     assert.equal(problems.value.length, 2);
     assert.match(problems.value[0], /^gzip > json, at byte 0: /);
-    assert.equal(problems.value[1], "registry: The schema registry at registry:80 does not have this schema.");
+    assert.equal(
+      problems.value[1],
+      "registry: The bytes begin like the schema ID 8, which the registry does not have.",
+    );
   });
 
   it("decodes text where a rule says what it is, and what Kafka Connect has wrapped", async () => {

@@ -2,7 +2,10 @@
 
 import assert from "node:assert/strict";
 import { servers } from "../../../../dev/servers/shared";
+import { inEnglish } from "../../../../src/core/text";
+import { decodedLine } from "../../../../src/core/values/decoded-json";
 import { planned } from "../../../support/editor";
+import { NEVER } from "../../../support/session";
 import { apply, Editor, toExport } from "../edits/editor";
 import { Librdkafka } from "../librdkafka";
 import { at } from "../opened";
@@ -68,6 +71,38 @@ describe("schema IDs of records that are copied to another registry", () => {
     const windowed = `${LONG}\0\0\x01\x8b\xcf\xe5\x68\0`;
     assert.deepEqual((await copy("shop.Order", "key", [windowed])).parts, [windowed]);
   });
+
+  for (const [kind, bytes] of Object.entries({ small: frame(42, "\xff\x80\x81\xfe"), large: "\0\x01\x02\xff\xfe\x80" }))
+    it(`brings back bytes that begin like a ${kind} ID which no registry has`, async () => {
+      const value = Buffer.from(bytes, "latin1");
+      const [topic, orders] = [await newTopic(kind), await newTopic(`${kind}-orders`)];
+      await tools.produce(topic, [{ value }]);
+      await tools.produce(orders, [{ value: Buffer.from(frame(1, LONGER), "latin1") }]);
+      const [editor, unregistered] = [
+        await connect(registered(`${orders}-value`, 1)),
+        await Editor.open({ brokers: kafka.brokers }),
+      ];
+      opened.push(unregistered);
+      const { item } = (await editor.records(topic))[0]?.hit ?? assert.fail();
+      const json = decodedLine(await item.decoded("value"));
+      assert.equal(json, `{"base64":"${value.toString("base64")}"}`);
+      if (kind === "small")
+        assert.match(inEnglish(item.problem("value") ?? assert.fail()), /begin like the schema ID 42/);
+      const plans = [
+        await editor.planImport(await editor.export({ places: [at("topics", topic)] }), topic),
+        await editor.planImport(`[${json}]`, topic),
+        await unregistered.planImport(`[${json}]`, topic),
+        await editor.planImport(`{"topic":"${topic}","records":[{"value":${json}}]}`, topic, { as: "records" }),
+        await editor.edits.plan("produce", [at("topics", topic)], { value }, NEVER),
+        await editor.planImport(`[${json}]`, orders),
+      ];
+      for (const plan of plans) await apply(plan);
+      const written = [...(await editor.records(topic)), ...(await editor.records(orders)).slice(0, 1)];
+      assert.deepEqual(
+        written.map((record) => Buffer.from(record.value ?? [])),
+        Array(plans.length + 1).fill(value),
+      );
+    });
 
   it("keeps a Long key for which release 0.4.0 has exported a schema", async () => {
     const topic = await newTopic("released");

@@ -6,9 +6,9 @@ import type { Input } from "../../../../decoders/encode/json-input";
 import { InputError, Problems, type Span } from "../../../../decoders/encode/problems";
 import { namedSchema } from "../../../../decoders/schemas/wire-format";
 import { LABELS } from "../produce/part-labels";
-import { nameSchema } from "../produce/registry-format";
-import { explainError } from "./part-encoder";
-import { formatJson, type PartFormat, PLAIN } from "./part-format";
+import { describeNoSchema, isNoSchema, nameSchema, readSchemaId } from "../produce/registry-format";
+import { explainError, partEncoder } from "./part-encoder";
+import { BYTES, formatJson, type PartFormat, PLAIN } from "./part-format";
 import { preferSubject } from "./portable-format";
 import type { PartSource } from "./source";
 import { describeUnusedSchemas, listCandidates, type TypeCandidate, type TypeCandidates } from "./type-candidates";
@@ -56,6 +56,8 @@ export class PartWriter {
     const fitting = trials.filter(({ bytes }) => bytes);
     const [chosen] = fitting;
     if (!chosen?.bytes) {
+      const framed = await this.writeFramed(input, problems);
+      if (framed) return framed;
       await this.refuse(trials, input, problems);
       return undefined;
     }
@@ -69,6 +71,19 @@ export class PartWriter {
       problems.warn({ offset: input.offset, length: 1 }, warning);
     const { name, format, encoder } = chosen.candidate;
     return { name, format, encoder, bytes: chosen.bytes };
+  }
+
+  /** A record that could not be decoded is shown and exported as its bytes, with what looks like its schema ID. */
+  private async writeFramed(input: Input, problems: Problems): Promise<WrittenPart | undefined> {
+    if (this.isNamed || !isBytes(input)) return undefined;
+    const candidate = { name: BYTES, format: BYTES, encoder: await partEncoder(BYTES, this.source) };
+    const [{ bytes } = {}] = await this.tryEach([candidate], input);
+    const id = bytes && readSchemaId(bytes);
+    const { topic, role, registry } = this.source;
+    if (!bytes || !id || (registry && !(await isNoSchema(this.source, id, { name: topic.name, role }))))
+      return undefined;
+    problems.warn({ offset: input.offset, length: 1 }, describeNoSchema(LABELS[role], id));
+    return { ...candidate, bytes };
   }
 
   /** Skips the older versions of a type that fits. */

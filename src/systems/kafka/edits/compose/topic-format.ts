@@ -4,7 +4,7 @@ import type { Decoding, ValueSource } from "../../../../core/contract/decoding";
 import { hasCode } from "../../../../core/failure";
 import { isSchemaFormat } from "../../../../decoders/rule";
 import { defaultSubject } from "../../../../decoders/schemas/subjects";
-import { detectFraming } from "../produce/registry-format";
+import { detectFraming, isNoSchema } from "../produce/registry-format";
 import type { SampledRecord } from "../produce/topic-sample";
 import { decodePart, listLikelyFormats, toValueSource } from "./existing-part";
 import { explainError, partEncoder } from "./part-encoder";
@@ -69,7 +69,8 @@ export async function topicFormat(source: PartSource, decoded?: readonly Sampled
   if (name !== undefined && !meaning?.problems && (await isWritable(name, source))) return { format: name, record };
   // The schema is unavailable, which the document then reports. Plain data would be unreadable for consumers.
   const framing = detectFraming(parts.map((part) => part.bytes));
-  if (framing) return { format: { id: framing.schema } };
+  if (framing && (framing.json || !(await isNoSchema(source, framing.schema, typical.source))))
+    return { format: { id: framing.schema } };
   return { format: isReadable(bytes) ? PLAIN : BYTES, record };
 }
 

@@ -79,8 +79,10 @@ class CandidateLoader {
   async listForTopic(): Promise<TypeCandidates> {
     const { source, warnings } = this;
     const parts = await decodeSample(source);
-    const usual = await this.load((await topicFormat(source, parts)).format);
-    const { format } = usual;
+    const { format } = await topicFormat(source, parts);
+    if (typeof format === "object" && format.id !== undefined && !source.registry)
+      return { usual: this.loadOnUse(format), others: [], warnings };
+    const usual = await this.load(format);
     if (format === PLAIN) {
       const subjects = await this.listSubjects(parts);
       const isUnfounded = parts.length === 0 && source.sample !== undefined;
@@ -176,6 +178,12 @@ class CandidateLoader {
     if (!registered) return { name: formatJson(format), format, encoder };
     const name = type?.name ?? registered.subjects[0]?.subject ?? `${registered.id}`;
     return { name: this.source.role === "key" ? `${name} (ID ${registered.id})` : name, format, encoder };
+  }
+
+  /** Its failure concerns only the values that need it, and not those that are given as bytes. */
+  private loadOnUse(format: SchemaFormat): TypeCandidate {
+    const encode: PartEncoder["encode"] = async (...request) => (await this.load(format)).encoder.encode(...request);
+    return { name: formatJson(format), format, encoder: { encode, example: () => ({ value: "{}" }) } };
   }
 
   private loadIfPossible(format: SchemaFormat): Promise<TypeCandidate | undefined> {

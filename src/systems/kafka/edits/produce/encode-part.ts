@@ -7,7 +7,15 @@ import { invalid } from "../../../kit/edits";
 import type { WrittenBytes } from "../../../kit/read-back";
 import type { KafkaEditContext } from "../context";
 import { LABELS } from "./part-labels";
-import { detectFraming, encoded, framedAs, isJson, readSchemaId } from "./registry-format";
+import {
+  describeNoSchema,
+  detectFraming,
+  encoded,
+  framedAs,
+  isJson,
+  isNoSchema,
+  readSchemaId,
+} from "./registry-format";
 import { describeScalarRounding, SCALAR_SIZES, scalarEncoder } from "./scalars";
 import type { SampledRecord } from "./topic-sample";
 
@@ -49,6 +57,14 @@ export async function encodePart(
   }
 
   const framing = detectFraming(existing);
+  const own = Number(schema) || hasRule || bytes.length === 8 ? undefined : readSchemaId(bytes);
+  // Among records with a real schema, an unknown ID is a mistake.
+  if (
+    own &&
+    (await isNoSchema(context, own, source)) &&
+    (!framing || (await isNoSchema(context, framing.schema, source)))
+  )
+    return { label, source, bytes, detail: [describeNoSchema(label, own)] };
   const typed =
     input === undefined ? undefined : await encodeBySchema(context, source, input, Number(schema), existing);
   const framed = typed ? framedAs(role, Number(schema), typed) : encoded(role, bytes, schema, framing);

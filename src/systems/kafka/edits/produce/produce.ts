@@ -15,7 +15,7 @@ import { keyPlacer, type Placement, unclearPartition } from "./key-placement";
 import { KeyWatch } from "./key-watch";
 import { areKeyed, compareWithNeighbors } from "./neighbors";
 import type { NewRecord } from "./record-batch";
-import { detectFraming, SCHEMA_OF, schemaInput } from "./registry-format";
+import { detectFraming, isNoSchema, SCHEMA_OF, schemaInput } from "./registry-format";
 import { checkSchemaRules, checkUnframedPart } from "./schema-rules";
 import { readTopicState, type TopicState } from "./topic-state";
 import { NO_UNDO_OF_RECORDS, writeRecord } from "./write-record";
@@ -42,7 +42,8 @@ export const producing: KafkaEditKind = {
       const source = { name: topic.name, role };
       // Large numbers begin like a schema ID.
       const isScalar = newest && context.decoder.hasRule(source) && (await scalarRule(context, source));
-      return newest && !isScalar ? [schemaInput(role, newest)] : [];
+      if (!newest || isScalar || (!newest.json && (await isNoSchema(context, newest.schema, source)))) return [];
+      return [schemaInput(role, newest)];
     };
     return [
       ...VALUE,

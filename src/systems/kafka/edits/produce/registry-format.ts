@@ -1,10 +1,12 @@
 import { isReadable, utf8 } from "../../../../core/bytes";
-import type { RegisteredSchema } from "../../../../core/contract/decoding";
+import type { RegisteredSchema, ValueSource } from "../../../../core/contract/decoding";
 import type { EditInput } from "../../../../core/contract/edit";
-import { Failure } from "../../../../core/failure";
+import { Failure, hasCode, orFailure } from "../../../../core/failure";
 import { type Text, text } from "../../../../core/text";
-import { namedSchema } from "../../../../decoders/schemas/wire-format";
+import { RegistryLookup } from "../../../../decoders/schemas/registry-lookup";
+import { MAX_LIKELY_ID, namedSchema } from "../../../../decoders/schemas/wire-format";
 import { unusable } from "../../../kit/edits";
+import type { KafkaEditContext } from "../context";
 
 /** The format of the newest keys or values of a topic, if most of them begin with a schema ID. */
 export interface Framing {
@@ -34,6 +36,19 @@ export function readSchemaId(bytes: Uint8Array): number | undefined {
   const { writer, id } = namedSchema(bytes, { role: "value" }) ?? {};
   return writer === "confluent" && typeof id === "number" ? id : undefined;
 }
+
+/** Whether an ID names no schema, so that its bytes only begin with a zero. Without a registry, its size decides. */
+export async function isNoSchema(
+  { registry, signal }: Pick<KafkaEditContext, "registry" | "signal">,
+  id: number,
+  source: Pick<ValueSource, "name" | "role">,
+): Promise<boolean> {
+  if (!registry) return id > MAX_LIKELY_ID;
+  return hasCode(await new RegistryLookup(registry).find(id, source, signal).catch(orFailure(signal)), "notFound");
+}
+
+export const describeNoSchema = (label: Text, id: number): Text =>
+  text("{0} begins like the schema ID {1}, but no such schema is known. It is sent as it is.", label, `${id}`);
 
 /** The start of Confluent's frame, in hex: a zero byte, then the schema ID in four bytes. */
 export const confluentHeader = (id: number): string => `00${id.toString(16).padStart(8, "0")}`;
