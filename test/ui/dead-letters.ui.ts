@@ -55,7 +55,7 @@ describe("dead letters in the workbench", () => {
 
   const headers = () => panel.frame.locator("main .list thead th .sort").allInnerTexts();
   const rows = () => panel.frame.locator("main .list tbody");
-  const countMarks = () => rows().locator(".codicon-check").count();
+  const countMarks = async () => (await panel.rows()).filter(([, sent = ""]) => /\d:\d\d/.test(sent)).length;
   const countHome = async () => (await new Librdkafka(tools.bootstrap).values(HOME)).length;
 
   /** Takes the first target that is offered. */
@@ -69,7 +69,7 @@ describe("dead letters in the workbench", () => {
     const view = await workbench.view("Kafka", { alone: true });
     await view.expand("shop", "Topics");
     await (await view.row("shop", "Topics", DEAD)).locator(".monaco-icon-label").dblclick();
-    await panel.has("the reason", ([first]) => first?.slice(2, 4).join() === `${REASON},${HOME}`);
+    await panel.has("the reason", ([first]) => first?.slice(1, 3).join() === `${REASON},${HOME}`);
     assert.deepEqual((await headers()).slice(0, 3), ["Time", "Reason", "Origin"]);
     await workbench.picture("dead-letters");
   });
@@ -101,7 +101,7 @@ describe("dead letters in the workbench", () => {
     await rows().locator("tr td:not(.check-cell)").first().click();
     const details = panel.frame.locator("section.details");
     await details.getByText("shop.Billing.charge").waitFor();
-    const shown = await details.innerText();
+    const shown = (await details.allInnerTexts()).join();
     assert.match(shown, /Reason\s+IllegalStateException.*Origin.*Sent Again\s+to letters-ui-orders at.*Value/s);
     assert.match(shown, /card declined\n\s+at shop\.Billing/);
     await workbench.picture("dead-letters-details");

@@ -44,7 +44,7 @@ export const listFailureColumns = (write: TableWriter): readonly Column[] => [
   write.column("reason", text("Reason"), {
     grow: 8,
     minWidth: 300,
-    narrow: { minWidth: 150 },
+    narrow: { minWidth: 270 },
     optional: true,
     essential: true,
     showsMatches: true,

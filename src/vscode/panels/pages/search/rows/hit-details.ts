@@ -50,7 +50,9 @@ export function hitDetails(
   // A header of several lines, such as a stack trace, has a section of its own.
   const longHeaders = headers
     .filter(isLong)
-    .map(([label, content], at) => code(`header ${at}`, verbatim(label), content));
+    .map(([label, content], at) =>
+      code(`header ${at}`, verbatim(label), formatValue(content).replaceAll("\t", "    ").replaceAll("\r\n", "\n")),
+    );
   const name = Buffer.from(item.key ?? []).toString();
   const ofKey = describeKey(hit);
   const facts = write.facts("facts", [
