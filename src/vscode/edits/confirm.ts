@@ -9,7 +9,7 @@ interface Confirmation extends Question {
   readonly profile: { readonly name: string; readonly production: boolean };
   /** a further button, which leads to another plan */
   readonly other?: Action;
-  /** True if `buttons` accept a side loss. None of them is then the default, which Enter would press. */
+  /** True if `buttons` accept a side loss or duplicates. None of them is then the default, which Enter would press. */
   readonly losesOtherData?: boolean;
 }
 

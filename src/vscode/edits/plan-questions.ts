@@ -55,7 +55,7 @@ export class PlanQuestions {
       openDetails: review && ((lines) => this.showReview(lines, review)),
       buttons: withUndo ? [button, l10n.t("{0} with Undo", button)] : [button],
       other,
-      losesOtherData: Boolean(sideLosses?.length),
+      losesOtherData: Boolean(sideLosses?.length || plan.repeats),
     });
     if (chosen === undefined) return undefined;
     return acceptSideLosses(chosen === button ? plan : (withUndo ?? plan), listKinds(sideLosses));
