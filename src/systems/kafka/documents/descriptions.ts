@@ -9,6 +9,7 @@ import { needGroup } from "../client/group-details";
 import { needPartition, needTopic, partitionsLed, type Topic } from "../client/metadata";
 import { fetchExtents, LATEST, listOffsets } from "../client/offsets";
 import { errorName } from "../client/protocol/errors";
+import { replicaSizes } from "../client/storage";
 import type { Json, JsonObject } from "../records/json";
 import { toJsonInteger } from "./records";
 
@@ -50,22 +51,6 @@ async function describePartitions(cluster: Cluster, topic: Topic): Promise<reado
       bytes: Object.fromEntries(replicas.map((id) => [String(id), toJsonInteger(sizes.get(`${id}/${index}`))])),
     };
   });
-}
-
-/** The size of each replica, as reported by its broker, by `broker/partition`. */
-export async function replicaSizes(cluster: Cluster, topic: Topic): Promise<ReadonlyMap<string, bigint>> {
-  const ids = new Set(topic.partitions.flatMap(({ replicas }) => replicas));
-  const { responses } = await cluster.each(ids, (id, inner) => {
-    const own = topic.partitions.filter(({ replicas }) => replicas.includes(id)).map(({ index }) => index);
-    return fetchLogDirectories(inner, id, [{ topic: topic.name, partitions: own }]);
-  });
-  const sizes = new Map<string, bigint>();
-  for (const [id, directories] of responses) {
-    for (const { partition, size } of directories.flatMap((directory) => directory.partitions)) {
-      sizes.set(`${id}/${partition}`, size);
-    }
-  }
-  return sizes;
 }
 
 /** Explicitly set values first, then the defaults. */

@@ -4,7 +4,7 @@ import { isFailure, orFailure } from "../../../../core/failure";
 import { count, joinSentences, plural, size, type Text, text } from "../../../../core/text";
 import type { Topic } from "../../client/metadata";
 import { fetchExtents, greater, maxRecordCount } from "../../client/offsets";
-import { replicaSizes } from "../../documents/descriptions";
+import { replicaSizes } from "../../client/storage";
 import { formatSetting, parsePolicy } from "../../setting-values";
 import type { KafkaEditContext } from "../context";
 import { fetchCuts, recordsIn, unreadTexts } from "../records/cuts";

@@ -1,7 +1,7 @@
 import type { SideLoss } from "../../../../core/contract/side-loss";
 import { advise, duration, joinSentences, plural, size, type Text, text } from "../../../../core/text";
 import { needPartition } from "../../client/metadata";
-import { replicaSizes } from "../../documents/descriptions";
+import { replicaSizes } from "../../client/storage";
 import type { KafkaEditContext } from "../../edits/context";
 import { optionalRead } from "../../edits/produce/topic-sample";
 import type { Destination } from "./router";
