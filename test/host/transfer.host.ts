@@ -180,7 +180,8 @@ describe("exporting, importing and copying", () => {
 
   it("offers new timestamps first for records that would expire, and keeps those of the others", async () => {
     const topic = "transfer-host-expired";
-    await tools.createTopics({ topic, numPartitions: 1 });
+    const configEntries = [{ name: "retention.ms", value: "86400000" }];
+    await tools.createTopics({ topic, numPartitions: 1, configEntries });
     mock.method(window, "createQuickPick", () => createAnsweredBox(topic));
     const recent = Date.now() - 3_600_000;
     const toLine = (ts: number) => JSON.stringify({ topic, partition: 0, offset: 1, ts, key: null, payload: "x" });

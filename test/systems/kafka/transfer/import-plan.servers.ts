@@ -51,7 +51,7 @@ describe("what an import into a topic foresees", () => {
   });
 
   it("writes records that retention would delete at once only if that is chosen, or with new timestamps", async () => {
-    const topic = await newTopic("expired");
+    const topic = await newTopic("expired", 1, { "retention.ms": `${7 * DAY_MS}` });
     const [started, old, recent] = [Date.now(), Date.now() - 30 * DAY_MS, Date.now() - DAY_MS];
     const file = toExport([old, recent].map((timestamp) => ({ timestamp, value: "v" })));
     const plan = await editor.planImport(file, topic);
@@ -64,7 +64,11 @@ describe("what an import into a topic foresees", () => {
     const [first = 0, second] = (await client.read(topic)).map(({ timestamp }) => Number(timestamp));
     assert.deepEqual([first >= started, second], [true, recent]);
     for (const [name, value] of Object.entries({ "retention.ms": "-1", "message.timestamp.type": "LogAppendTime" }))
-      assert.deepEqual((await editor.planImport(file, await newTopic("kept", 1, { [name]: value }))).sideLosses, []);
+      assert.deepEqual(
+        (await editor.planImport(file, await newTopic("kept", 1, { "retention.ms": `${DAY_MS}`, [name]: value })))
+          .sideLosses,
+        [],
+      );
   });
 
   it("takes records that push a partition beyond retention.bytes for a loss, but not its usual turnover", async () => {
@@ -85,6 +89,19 @@ describe("what an import into a topic foresees", () => {
       return sideLosses?.map(({ kind }) => kind);
     };
     assert.deepEqual([await listLosses("3 d"), await listLosses("1 d")], [[], ["expiry"]]);
+  });
+
+  it("stops before a key that another client writes during an import, but not for its own or other keys", async () => {
+    const topic = await newTopic("contested", 1, { "cleanup.policy": "compact", "max.message.bytes": "1000" });
+    const lines = [..."aaab"].map((key) => ({ key, value: "v".repeat(600) }));
+    const plan = await editor.planImport(toExport(lines), topic);
+    await tools.produce(
+      topic,
+      [..."bc"].map((key) => ({ key, value: "theirs" })),
+    );
+    const outcome = await apply(plan);
+    assert.match(told(outcome).join(" "), /Sent 3 of 4 records.*Another client has written these keys.*: b\./);
+    assert.deepEqual(told(await apply(outcome.rest ?? assert.fail())), ["Sent 1 record."]);
   });
 
   it("checks the size of a record in the codec of the topic", async () => {

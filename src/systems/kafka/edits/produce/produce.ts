@@ -147,7 +147,7 @@ export async function recordPlan(
       ...(sample ? [] : [text("The encoding of the newest records there could not be determined.")]),
     ],
     detail: why && !isGuessed ? [why] : [],
-    lacksConditionalWrite: compacted !== false,
+    lacksConditionalWrite: watch !== undefined,
     button: text("Produce"),
     connect: (now) => now.connect(needPartition(topic, partition).leader, "Produce"),
     async run(now, progress) {

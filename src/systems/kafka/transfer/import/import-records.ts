@@ -127,7 +127,7 @@ function buildDraft(plan: PlannedImport): CheckedDraft<KafkaEditContext> {
     button,
     destroys,
     sideLosses,
-    lacksConditionalWrite: [...router.destinations.values()].some(({ limits }) => limits.isCompacted !== false),
+    lacksConditionalWrite: [...router.destinations.values()].some(({ watch }) => watch),
     undo: NO_UNDO_OF_RECORDS,
     sideEffects,
     writes: [],
