@@ -38,6 +38,10 @@ export class Files {
     return answer.FileStatuses.FileStatus.map(({ pathSuffix }) => pathSuffix).sort();
   }
 
+  async status(...path: Path): Promise<Readonly<Record<string, unknown>>> {
+    return JSON.parse(await ask("GET", this.url("GETFILESTATUS", path, {}))).FileStatus;
+  }
+
   async content(...path: Path): Promise<string> {
     return ask("GET", JSON.parse(await ask("GET", this.url("OPEN", path, { noredirect: "true" }))).Location);
   }

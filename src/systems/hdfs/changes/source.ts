@@ -19,7 +19,7 @@ import { describeChange, isSameFile, toItemState } from "./metadata";
 /** Listings of one page, which are requested concurrently. Each has up to 1,000 entries by default. */
 const LISTINGS_PER_PAGE = 16;
 /** Number of most recently modified files that are checked for a writer, which costs a request each. */
-const MAX_PROBED_FILES = 16;
+export const MAX_PROBED_FILES = 16;
 
 const OBSERVER = gap(text("The NameNode is an observer, so it may not have the latest changes."));
 
@@ -74,6 +74,11 @@ export class DirectoryWalk implements TreeWalk {
 
   get isDone(): boolean {
     return this.isListed && this.newestFiles.length === 0;
+  }
+
+  /** Leaves out the directories that have not been listed yet. */
+  stopListing(): void {
+    this.pending.length = 0;
   }
 
   readPage(signal: AbortSignal): Promise<ItemPage> {

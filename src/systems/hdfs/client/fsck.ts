@@ -12,10 +12,24 @@ import { readAll } from "./transport";
 const MAX_REPORT_BYTES = 32 * 1024 * 1024;
 /** Enough characters for the figures after a path, which Hadoop 2 writes without the replication. */
 const MAX_FIGURES_LENGTH = 200;
+const OPEN_MARK = "OPENFORWRITE: ";
 const FIGURES = / \d+ bytes, (?:[a-z-]+: [^ ]+, )?\d+ block\(s\), $/;
 
 /** The paths of the files that are open for writing, relative to a directory. */
 export async function findOpenPaths(client: Client, directory: Path, call: Call): Promise<readonly string[]> {
+  // This finds the active NameNode. A standby would respond to /fsck with status 200.
+  await client.status(directory, call);
+  return parseOpenPaths(await readReport(client, directory, call), directory);
+}
+
+/** Whether one file is open for writing. An earlier request must have found the active NameNode. */
+export async function isOpenForWriting(client: Client, file: Path, call: Call): Promise<boolean> {
+  const report = await readReport(client, file, call);
+  assertComplete(report, file);
+  return report.includes(OPEN_MARK);
+}
+
+async function readReport(client: Client, directory: Path, call: Call): Promise<string> {
   // Hadoop's web server escapes parameters as HTML, so fsck would look for another path.
   const [escaped] = /[&<>"']/.exec(joinPath(directory)) ?? [];
   if (escaped)
@@ -25,19 +39,16 @@ export async function findOpenPaths(client: Client, directory: Path, call: Call)
       why: text("Hadoop's fsck does not accept “{0}” in a path.", escaped),
       fix: text("List the open files of a directory above it."),
     });
-  // This finds the active NameNode. A standby would respond to /fsck with status 200.
-  await client.status(directory, call);
   const { server } = client;
   const origin = client.namenodes.current;
   const target = (login?: Params) =>
     `${origin.prefix}/fsck?${new URLSearchParams({ ...login, path: joinPath(directory), openforwrite: "1" })}`;
   const request = { operation: "FSCK", method: "GET", origin, role: server.role, target };
-  const report = await client.sendWithLogin(request, call, async (message) => {
+  return client.sendWithLogin(request, call, async (message) => {
     if (message.statusCode === 200) return (await readAll(message, MAX_REPORT_BYTES, server)).toString("utf8");
     const failure = await client.explainBadResponse(message, server, "/fsck");
     throw message.statusCode === 404 ? noReport(directory, verbatim("HTTP 404")) : failure;
   });
-  return parseOpenPaths(report, directory);
 }
 
 /**
@@ -45,6 +56,22 @@ export async function findOpenPaths(client: Client, directory: Path, call: Call)
  * so the report is split at colons, which no name in HDFS contains.
  */
 export function parseOpenPaths(report: string, directory: Path): readonly string[] {
+  const path = joinPath(directory);
+  assertComplete(report, directory);
+  const prefix = directory.length ? `${path}/` : path;
+  return report
+    .split(OPEN_MARK)
+    .slice(0, -1)
+    .map((part) => {
+      const [figures] = FIGURES.exec(part.slice(-MAX_FIGURES_LENGTH)) ?? [];
+      const before = figures ? part.slice(0, -figures.length) : "";
+      const start = before.indexOf(prefix, before.lastIndexOf(":") + 1);
+      if (start < 0) throw noReport(directory);
+      return before.slice(start + prefix.length);
+    });
+}
+
+function assertComplete(report: string, directory: Path): void {
   const path = joinPath(directory);
   const failedAt = report.lastIndexOf(`Fsck on path '${path}' FAILED`);
   if (failedAt >= 0) {
@@ -56,17 +83,6 @@ export function parseOpenPaths(report: string, directory: Path): readonly string
     throw new Failure({ code: "denied", what: cannotList(directory), why, fix });
   }
   if (!report.includes(`The filesystem under path '${path}' is `)) throw noReport(directory);
-  const prefix = directory.length ? `${path}/` : path;
-  return report
-    .split("OPENFORWRITE: ")
-    .slice(0, -1)
-    .map((part) => {
-      const [figures] = FIGURES.exec(part.slice(-MAX_FIGURES_LENGTH)) ?? [];
-      const before = figures ? part.slice(0, -figures.length) : "";
-      const start = before.indexOf(prefix, before.lastIndexOf(":") + 1);
-      if (start < 0) throw noReport(directory);
-      return before.slice(start + prefix.length);
-    });
 }
 
 const cannotList = (directory: Path): Text => text("The open files in {0} cannot be listed.", showPath(directory));

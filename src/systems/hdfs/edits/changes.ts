@@ -187,13 +187,13 @@ export interface EachWords {
   readonly left: (rest: Text, all: Text) => Text;
 }
 
-/** Changes one target after the other, but only those that have not changed since the edit was planned. */
+/** Changes one target after the other. `change` compares it with the plan, as late as it can. */
 export async function changeEach<T extends { readonly target: Target }>(
   context: HdfsEditContext,
   progress: (step: EditStep) => void,
   changes: readonly T[],
   { doing, left }: EachWords,
-  change: (one: T, current: FileStatus) => Promise<void>,
+  change: (one: T) => Promise<void>,
 ): Promise<Tally> {
   const tally = new Tally();
   await tally.each(
@@ -201,7 +201,7 @@ export async function changeEach<T extends { readonly target: Target }>(
     context.signal,
     async (one, index) => {
       progress({ text: doing(showPath(one.target.path)), fraction: index / changes.length });
-      await change(one, await assertSame(context, one.target));
+      await change(one);
     },
     (error, { target }) => asFailure(error, target.path),
     (rest) => left(count(rest.length), count(changes.length)),

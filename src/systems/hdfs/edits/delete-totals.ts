@@ -3,7 +3,14 @@ import { knownLoss, unknownLoss } from "../../../core/edits/edit-plan";
 import { type Failure, isFailure } from "../../../core/failure";
 import { size, type Text, text } from "../../../core/text";
 import { quantity } from "../../../core/wording/quantity";
-import { type Content, changedMeanwhile, type HdfsEditContext, readContentSummary, type Target } from "./changes";
+import {
+  assertSame,
+  type Content,
+  changedMeanwhile,
+  type HdfsEditContext,
+  readContentSummary,
+  type Target,
+} from "./changes";
 
 const FIGURES = ["files", "directories", "bytes"] as const;
 
@@ -58,18 +65,13 @@ export function deletionLoss(totals: Totals): Loss {
   return knownLoss(text("Deletes {1} and {2} ({0}).", size(sum.bytes), files, directories));
 }
 
-/**
- * The status of a directory does not show changes further down, so it is counted again.
- * @returns the content of a directory that could be counted
- */
+/** Compares an entry in one request. The status of a directory does not show changes further down, so it is counted. */
 export async function assertNotGrown(
   context: HdfsEditContext,
-  target: Target,
-  totals: Totals,
-): Promise<Content | undefined> {
-  const planned = isFailure(totals) ? undefined : totals.get(target);
-  if (!planned || target.status.type !== "directory") return undefined;
-  const now = await readContentSummary(context, target.path);
-  if (FIGURES.some((figure) => now[figure] > planned[figure])) throw changedMeanwhile(target.path);
-  return now;
+  entry: Entry,
+  planned: Content | undefined,
+): Promise<void> {
+  if (!planned || entry.status.type !== "directory") return void (await assertSame(context, entry));
+  const now = await readContentSummary(context, entry.path);
+  if (FIGURES.some((figure) => now[figure] > planned[figure])) throw changedMeanwhile(entry.path);
 }

@@ -7,6 +7,8 @@ import { invalid, reviewNames } from "../../kit/edits";
 import { joinPath, type Path, showPath } from "../client/path";
 import { parseTarget } from "../tree/target";
 import {
+  assertSame,
+  changedMeanwhile,
   changeEach,
   type EachWords,
   type HdfsEditKind,
@@ -19,8 +21,16 @@ import {
 import { assertMayTrash } from "./delete-permission";
 import { assertNotGrown, deletionLoss, readTotals, sumContents, type Totals } from "./delete-totals";
 import { removalEffects } from "./dependents";
+import { assertNoWriter, predictBrokenWriters } from "./open-files";
+import { digestSubtree, type SubtreeDigest } from "./subtree";
 import { keptWords, readTrashSettings, TrashMover, trashPathFor } from "./trash";
 import { ChangeJournal, toRevision } from "./undo/notes";
+
+interface Deletion {
+  readonly target: Target;
+  readonly trashPath: Path | undefined;
+  readonly digest: SubtreeDigest | undefined;
+}
 
 /** Deletes to the trash or permanently. Both are always offered: if the server's interval is 0, that of a client applies. */
 export const deletion: HdfsEditKind = {
@@ -47,9 +57,14 @@ export const deletion: HdfsEditKind = {
     const trash = await readTrashSettings(context);
     const how = answers.how ?? (trash.state === "on" ? "trash" : trash.state === "off" ? "forever" : undefined);
     if (how !== "trash" && how !== "forever") throw invalid(text("Choose the trash or permanent deletion."));
-    const deletions: { readonly target: Target; readonly trashPath?: Path }[] = [];
+    const deletions: Deletion[] = [];
     for (const target of targets)
-      deletions.push(how === "trash" ? { target, trashPath: await trashPathFor(context, target.path) } : { target });
+      deletions.push({
+        target,
+        trashPath: how === "trash" ? await trashPathFor(context, target.path) : undefined,
+        digest: target.status.type === "directory" ? await digestSubtree(context, target.path) : undefined,
+      });
+    const writers = await predictBrokenWriters(context, targets);
     const totals = await readTotals(context, targets);
     const moved: Path[] = [];
     const [first, other] = deletions;
@@ -62,9 +77,21 @@ export const deletion: HdfsEditKind = {
       question: formatQuestion(name, targets.length, how, totals),
       destroys: counted ? obviousLoss(counted) : loss,
       undo: how === "trash" ? UNDO_FROM_STATE : noUndo(text("Nothing goes to the trash.")),
+      lacksConditionalWrite: true,
+      sideLosses: writers.sideLosses,
       sideEffects: await removalEffects(context, targets),
       writes: [],
-      warnings: isKeptForGood ? [keptWords(trash)] : [],
+      warnings: [
+        ...(isKeptForGood ? [keptWords(trash)] : []),
+        ...writers.warnings,
+        ...(deletions.some(({ digest }) => digest?.isComplete === false)
+          ? [
+              text(
+                "Not all contents could be listed. Those that another client replaces from now on may be deleted too.",
+              ),
+            ]
+          : []),
+      ],
       detail: [
         ...(counted ? [counted] : []),
         ...(first?.trashPath && !other ? [text("It will be moved to {0}.", showPath(first.trashPath))] : []),
@@ -75,13 +102,17 @@ export const deletion: HdfsEditKind = {
         text("Items to delete"),
         targets.map(({ path }) => showPath(path)),
       ),
-      async run(now, progress, copy) {
+      async run(now, progress, copy, accepted) {
         const journal = new ChangeJournal(copy);
         const mover = new TrashMover(now);
-        const tally = await changeEach(now, progress, deletions, DELETING, async ({ target, trashPath }, status) => {
+        const tally = await changeEach(now, progress, deletions, DELETING, async ({ target, trashPath, digest }) => {
           const { path } = target;
+          const status = await assertSame(now, target);
           if (trashPath) await assertMayTrash(now, target);
-          const content = await assertNotGrown(now, target, totals);
+          await assertNoWriter(now, target, accepted);
+          if (digest && (await digestSubtree(now, path)).sha256 !== digest.sha256) throw changedMeanwhile(path);
+          const content = digest && !isFailure(totals) ? totals.get(target) : undefined;
+          const check = () => assertNotGrown(now, target, content);
           if (trashPath) {
             const free = await mover.prepare(path, trashPath);
             await journal.note([
@@ -94,10 +125,12 @@ export const deletion: HdfsEditKind = {
                 content: content && [`${content.files}`, `${content.directories}`, `${content.bytes}`],
               },
             ]);
-            await journal.make(path, () => mover.moveTo(path, free));
+            await journal.make(path, () => mover.moveTo(path, free, check));
             if (pathKey(free) !== pathKey(trashPath)) moved.push(free);
-          } else if (!(await remove(now, path))) {
-            throw new Failure({ code: "changed", what: text("{0} had already been deleted.", showPath(path)) });
+          } else {
+            await check();
+            if (!(await remove(now, path)))
+              throw new Failure({ code: "changed", what: text("{0} had already been deleted.", showPath(path)) });
           }
         });
         await journal.close();

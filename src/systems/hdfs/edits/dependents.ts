@@ -11,7 +11,6 @@ import {
   tableAbove,
 } from "../../../decoders/tables/lake/table-root";
 import { Lister } from "../client/listing";
-import { isProbablyOpen } from "../client/open-file";
 import { joinPath, type Path, showPath } from "../client/path";
 import { type HdfsEditContext, isWithin, pathKey, statusAt, type Target } from "./changes";
 
@@ -115,24 +114,11 @@ export const tableAdditionEffects = async (
         ),
   );
 
-/** For files that leave their paths. */
-export async function describeOpenFiles(
-  context: HdfsEditContext,
-  entries: readonly Pick<Target, "path" | "status">[],
-): Promise<readonly Text[]> {
-  const open: string[] = [];
-  for (const { path, status } of entries.slice(0, MAX_CHECKED_PATHS))
-    if (await isProbablyOpen(context.client, path, status, context.call())) open.push(showPath(path));
-  return open.length ? [text("Still being written, so the writer may fail or lose data: {0}", open.join(", "))] : [];
-}
-
 /** What stops working if the targets leave their paths. */
 export async function removalEffects(context: HdfsEditContext, targets: readonly Target[]): Promise<readonly Text[]> {
-  const open = await describeOpenFiles(context, targets);
   const staged = targets.find(({ path }) => !path.includes(".Trash") && path.some(isStaging));
   return [
     ...(await describeRemovals(context, targets)),
-    ...open,
     ...(staged
       ? [text("{0} is uncommitted output. If its job is still running, it fails or loses rows.", showPath(staged.path))]
       : []),

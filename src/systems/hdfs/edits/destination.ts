@@ -2,7 +2,7 @@
 import { hasCode } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
 import { type FileStatus, type Path, showPath } from "../client/path";
-import { type HdfsEditContext, makeDirectory, statusAt } from "./changes";
+import { assertSame, type HdfsEditContext, makeDirectory, statusAt, type Target } from "./changes";
 import { rename } from "./rename";
 
 export interface Destination {
@@ -33,15 +33,15 @@ export async function inspectDestination(context: HdfsEditContext, to: Path): Pr
   return { ...(occupant && { occupant, obstacle: to }), topmostNew: to };
 }
 
-/** Never overwrites anything. */
+/** Never overwrites anything, and rejects if the entry has changed. */
 export async function moveInto(
   context: HdfsEditContext,
-  from: Path,
+  entry: Pick<Target, "path" | "status">,
   to: Path,
   { missing }: Destination,
 ): Promise<void> {
   if (missing) await makeDirectory(context, missing);
-  await rename(context, from, to);
+  await rename(context, entry.path, to, { check: () => assertSame(context, entry) });
 }
 
 export const describeCreated = (directories: readonly Path[]): readonly Text[] =>

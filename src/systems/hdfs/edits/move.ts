@@ -9,6 +9,7 @@ import { encodePath, type FileStatus, joinPath, type Path, showPath } from "../c
 import { parseTarget } from "../tree/target";
 import {
   alreadyThere,
+  assertSame,
   changedMeanwhile,
   changeEach,
   type EachWords,
@@ -26,6 +27,7 @@ import {
   typedPath,
 } from "./changes";
 import { relocationEffects, tableAdditionEffects } from "./dependents";
+import { assertNoWriter, predictBrokenWriters } from "./open-files";
 import { rename } from "./rename";
 import { ChangeJournal, type NotedChange, toRevision } from "./undo/notes";
 
@@ -92,6 +94,8 @@ export const moving: HdfsEditKind = {
           : text("Move {0} entries to {1}?", count(moves.length), shown),
       destroys: OBVIOUSLY_NO_LOSS,
       undo: UNDO_FROM_STATE,
+      lacksConditionalWrite: true,
+      ...(await predictBrokenWriters(context, targets)),
       sideEffects: [
         ...(await relocationEffects(context, targets)),
         ...(await tableAdditionEffects(
@@ -106,12 +110,13 @@ export const moving: HdfsEditKind = {
         text("Items to move"),
         moves.map(({ target, to }) => `${showPath(target.path)} → ${showPath(to)}`),
       ),
-      async run(now, progress, copy) {
+      async run(now, progress, copy, accepted) {
         const journal = new ChangeJournal(copy);
         await journal.note(moves.map(({ target, to }) => toNote(target.path, target.status, to)));
-        const tally = await changeEach(now, progress, moves, MOVING, ({ target, to }) =>
-          journal.make(target.path, () => rename(now, target.path, to)),
-        );
+        const tally = await changeEach(now, progress, moves, MOVING, async ({ target, to }) => {
+          await assertNoWriter(now, target, accepted);
+          await journal.make(target.path, () => rename(now, target.path, to, { check: () => assertSame(now, target) }));
+        });
         await journal.close();
         const first = moves[0]?.target.address;
         const at = first && child(root(first.profile, first.connection), ...directory);
@@ -151,20 +156,24 @@ export const renaming: HdfsEditKind = {
       question: text("Rename {0} to {1}?", showPath(from), name),
       destroys: OBVIOUSLY_NO_LOSS,
       undo: UNDO_FROM_STATE,
+      lacksConditionalWrite: true,
+      ...(await predictBrokenWriters(context, [target])),
       sideEffects: await relocationEffects(context, [target]),
       writes: [],
       detail: [text("Programs that use the old path will no longer find it.")],
       button: text("Rename"),
-      async run(now, _progress, copy) {
+      async run(now, _progress, copy, accepted) {
         // Changed content does not matter for a new name: a log may have grown.
-        if (copy) {
+        const check = async () => {
           const status = await statusAt(now, from);
-          if (!status) throw changedMeanwhile(from);
-          await copy.note([toNote(from, status, to)]);
-        }
+          if (status && identifyEntry(status) === identifyEntry(target.status)) return status;
+          throw changedMeanwhile(from);
+        };
+        await assertNoWriter(now, target, accepted);
+        await copy?.note([toNote(from, await check(), to)]);
         const parent = parentAddress(target);
         try {
-          await rename(now, from, to);
+          await rename(now, from, to, { check });
         } catch (error) {
           // An edit that rejects loses its copy.
           if (isFailure(error) && error.unconfirmed) return { ...NO_OUTCOME, failed: [error], changed: [parent] };

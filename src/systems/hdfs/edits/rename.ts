@@ -2,18 +2,23 @@ import { hasCode, isFailure } from "../../../core/failure";
 import { joinPath, type Path } from "../client/path";
 import { alreadyThere, type HdfsEditContext, isDone, refused, statusAt } from "./changes";
 
-/** TO_TRASH also checks the permission to delete. HttpFS ignores all options. */
-type RenameOption = "NONE" | "OVERWRITE" | "TO_TRASH";
+interface RenameOptions {
+  /** TO_TRASH also checks the permission to delete. HttpFS ignores it. */
+  readonly option?: "NONE" | "TO_TRASH";
+  /** Compares the entry with the plan, in the last request before the rename. */
+  readonly check?: () => Promise<unknown>;
+}
 
 /** Never overwrites anything: rejects "changed" if `to` exists. */
 export async function rename(
   context: HdfsEditContext,
   from: Path,
   to: Path,
-  option: Exclude<RenameOption, "OVERWRITE"> = "NONE",
+  { option = "NONE", check }: RenameOptions = {},
 ): Promise<void> {
   // If `to` is a directory, HttpFS moves `from` into it and reports success.
   if (await statusAt(context, to)) throw alreadyThere(to);
+  await check?.();
   try {
     if (!(await tryRename(context, from, to, option))) throw refused(from);
   } catch (error) {
@@ -25,12 +30,7 @@ export async function rename(
 }
 
 /** Returns false if the server declines without a reason, as HttpFS does if `to` is a file. */
-export async function tryRename(
-  context: HdfsEditContext,
-  from: Path,
-  to: Path,
-  option: RenameOption,
-): Promise<boolean> {
+async function tryRename(context: HdfsEditContext, from: Path, to: Path, option: string): Promise<boolean> {
   const { client, call } = context;
   const params = { renameoptions: option };
   try {

@@ -111,6 +111,7 @@ function draftMoves(moves: readonly Restoration[]): CheckedDraft<HdfsEditContext
       ? text("Restore {0} from the trash?", showPath(only.to))
       : text("Restore {0} entries from the trash?", count(moves.length)),
     destroys: ONLY_ADDS,
+    lacksConditionalWrite: true,
     sideEffects: [],
     writes: [],
     detail: [],
@@ -136,7 +137,7 @@ function draftMoves(moves: readonly Restoration[]): CheckedDraft<HdfsEditContext
           hasBegun = true;
           for (const path of [target.path, found.path, destination.topmostNew])
             tally.change(addressBeside(target, path.slice(0, -1)));
-          await moveInto(now, found.path, to, destination);
+          await moveInto(now, found, to, destination);
         },
         (error, { target }) => asFailure(error, target.path),
         (rest) => MOVING.left(count(rest.length), count(moves.length)),

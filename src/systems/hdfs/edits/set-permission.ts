@@ -4,6 +4,7 @@ import { portion } from "../../../core/wording/quantity";
 import { invalid, required, reviewList, unusable } from "../../kit/edits";
 import { joinPath, permissionOctal, permissionWords, STICKY_BIT, showPath } from "../client/path";
 import {
+  assertSame,
   changedMeanwhile,
   changeEach,
   type EachWords,
@@ -71,6 +72,7 @@ export const permissionSetting: HdfsEditKind = {
           : text("Set the permission of {0} entries to {1}?", count(changes.length), typed.trim()),
       destroys: OBVIOUSLY_NO_LOSS,
       undo: UNDO_FROM_STATE,
+      lacksConditionalWrite: true,
       sideEffects: [
         ...(unstuck ? [plural(unstuck, "1 entry loses the sticky bit.", "{0} entries lose the sticky bit.")] : []),
         ...(masked
@@ -100,7 +102,8 @@ export const permissionSetting: HdfsEditKind = {
             after,
           })),
         );
-        const tally = await changeEach(now, progress, changes, CHANGING, async ({ target, after }, current) => {
+        const tally = await changeEach(now, progress, changes, CHANGING, async ({ target, after }) => {
+          const current = await assertSame(now, target);
           if (current.permission !== target.status.permission) throw changedMeanwhile(target.path);
           await journal.make(target.path, () => setPermission(now, target.path, after));
         });

@@ -5,6 +5,7 @@ import { portion } from "../../../core/wording/quantity";
 import { assertUsable, invalid, required, reviewNames } from "../../kit/edits";
 import { joinPath, showPath } from "../client/path";
 import {
+  assertSame,
   changedMeanwhile,
   changeEach,
   type HdfsEditKind,
@@ -66,6 +67,7 @@ export const replicationSetting: HdfsEditKind = {
         ? knownLoss(text("Deletes up to {0} of replicas. The content is kept.", size(surplus)))
         : OBVIOUSLY_NO_LOSS,
       undo: UNDO_FROM_STATE,
+      lacksConditionalWrite: true,
       sideEffects: [],
       writes: [],
       detail: more ? [text("HDFS replicates the blocks in the background, up to the number of DataNodes.")] : [],
@@ -85,7 +87,8 @@ export const replicationSetting: HdfsEditKind = {
             after: replication,
           })),
         );
-        const tally = await changeEach(now, progress, changes, CHANGING, async ({ target }, current) => {
+        const tally = await changeEach(now, progress, changes, CHANGING, async ({ target }) => {
+          const current = await assertSame(now, target);
           if (current.replication !== target.status.replication) throw changedMeanwhile(target.path);
           await journal.make(target.path, () => setReplication(now, target.path, replication));
         });

@@ -53,10 +53,11 @@ export class TrashMover {
   /**
    * Returns the new path.
    * @param trashPath see `findTrashPath`
+   * @param check compares the entry in the last request before the move
    */
-  async move(path: Path, trashPath: Path): Promise<Path> {
+  async move(path: Path, trashPath: Path, check: () => Promise<unknown>): Promise<Path> {
     const free = await this.prepare(path, trashPath);
-    await this.moveTo(path, free);
+    await this.moveTo(path, free, check);
     return free;
   }
 
@@ -74,13 +75,13 @@ export class TrashMover {
   }
 
   /** @param free a result of `prepare` */
-  async moveTo(path: Path, free: Path): Promise<void> {
+  async moveTo(path: Path, free: Path, check: () => Promise<unknown>): Promise<void> {
     const { context } = this;
     const attempt = () =>
-      rename(context, path, free, "TO_TRASH").catch((error: unknown) => {
+      rename(context, path, free, { option: "TO_TRASH", check }).catch((error: unknown) => {
         // Hadoop 2.7 rejects the option.
         if (!isUnknownOperation(error, "TO_TRASH")) throw error;
-        return rename(context, path, free);
+        return rename(context, path, free, { check });
       });
     try {
       await attempt().catch(async (error: unknown) => {

@@ -41,8 +41,8 @@ export const copying = (tree: SourceTree, { replace = false }: FileCopyOptions):
       ],
       skipsExisting: skipped > 0,
       button: plan.replaced.length ? text("Copy and Replace") : text("Copy"),
-      async run(now, progress, copy) {
-        const outcome = await draft.run(now, progress, copy);
+      async run(now, progress, copy, accepted) {
+        const outcome = await draft.run(now, progress, copy, accepted);
         const note = plural(skipped, "Skipped 1 existing file.", "Skipped {0} existing files.");
         return skipped ? { ...outcome, warnings: [...(outcome.warnings ?? []), note] } : outcome;
       },

@@ -16,6 +16,7 @@ import { identifyCluster } from "../client/identity";
 import { joinPath, type Path, showPath, splitPath } from "../client/path";
 import { type HdfsEditContext, readContentSummary, statusAt } from "../edits/changes";
 import { tableRemovalEffects } from "../edits/dependents";
+import { predictBrokenWriters } from "../edits/open-files";
 import { keptWords, readTrashSettings } from "../edits/trash";
 import { type Absence, compareListings, type KeptReason, type ListingVisitor, listParents } from "./compare-listings";
 import type { ListedEntry } from "./lines";
@@ -62,13 +63,20 @@ export async function draftRestore(
   const additions = compared.additions.filter(({ entry }) => !found.findGroup(entry).isLeftOut);
   const { fetches, warnings } = await planFetches(context, compared.absences, found);
   const trashed = additions.map(({ entry }) => splitPath(entry.path));
+  const leaving = [...additions.map(({ entry }) => entry), ...fetches.flatMap(({ successor }) => successor ?? [])];
+  const writers = await predictBrokenWriters(
+    context,
+    leaving.map(({ path, type }) => ({ path: splitPath(path), status: { type } })),
+  );
   return {
     differences: found.differences,
+    sideLosses: writers.sideLosses,
     warnings: [
       ...toWarnings("warning", [
         ...(await warnOfRefusedMoves(context, trashed)),
         ...found.describeKept(),
         ...warnings,
+        ...writers.warnings,
         ...(await tableRemovalEffects(context, trashed)),
       ]),
       ...toWarnings("note", [
@@ -76,7 +84,7 @@ export async function draftRestore(
           joinSentences(text("What is new goes to the trash."), keptWords(await readTrashSettings(context))),
       ]),
     ],
-    run: (now, progress) => moveFiles(now, top, { additions, fetches }, progress),
+    run: (now, progress, _copy, accepted) => moveFiles(now, top, { additions, fetches }, progress, accepted),
   };
 }
 

@@ -1,6 +1,8 @@
 // The writes of a restore. Each is a rename, so no content is ever lost.
+
 import { type Address, child } from "../../../core/address";
 import type { EditOutcome, EditStep } from "../../../core/contract/edit";
+import type { SideLossKind } from "../../../core/contract/side-loss";
 import { text } from "../../../core/text";
 import { portion, quantity } from "../../../core/wording/quantity";
 import { Meter, Tally } from "../../kit/edits";
@@ -8,6 +10,7 @@ import { type Path, showPath, splitPath } from "../client/path";
 import { changedMeanwhile, type HdfsEditContext, makeDirectory, statusAt } from "../edits/changes";
 import { assertMayTrash } from "../edits/delete-permission";
 import { assertNotGrown, describeContent, sumContents } from "../edits/delete-totals";
+import { assertNoWriter } from "../edits/open-files";
 import { asFailure } from "../edits/problems";
 import { rename } from "../edits/rename";
 import { TrashMover, trashPathFor } from "../edits/trash";
@@ -27,6 +30,7 @@ export async function moveFiles(
   top: Address,
   { additions, fetches }: { readonly additions: readonly Addition[]; readonly fetches: readonly Fetch[] },
   progress: (step: EditStep) => void,
+  accepted: readonly SideLossKind[] | undefined,
 ): Promise<EditOutcome> {
   const moves = [...additions, ...fetches];
   const tally = new Tally();
@@ -36,7 +40,7 @@ export async function moveFiles(
   let fetched = 0;
   const noteChange = (path: Path) => tally.change(child(top, ...path.slice(0, -1)));
   const trash = async (addition: Addition) => {
-    if (!(await trashAddition(context, mover, top, addition))) return;
+    if (!(await trashAddition(context, mover, top, addition, accepted))) return;
     trashed.push(addition);
     noteChange(splitPath(addition.entry.path));
   };
@@ -81,6 +85,7 @@ async function trashAddition(
   mover: TrashMover,
   top: Address,
   { entry, content }: Addition,
+  accepted: readonly SideLossKind[] | undefined,
 ): Promise<boolean> {
   const path = splitPath(entry.path);
   const status = await statusAt(context, path);
@@ -91,7 +96,7 @@ async function trashAddition(
   const target = { address: child(top, ...path), path, status };
   const trashPath = await trashPathFor(context, path);
   await assertMayTrash(context, target);
-  await assertNotGrown(context, target, new Map([[target, content]]));
-  await mover.move(path, trashPath);
+  await assertNoWriter(context, target, accepted);
+  await mover.move(path, trashPath, () => assertNotGrown(context, target, content));
   return true;
 }

@@ -155,7 +155,7 @@ describe("changing a real HDFS", () => {
     await files.write([TOP, "moving"], Buffer.from("1"));
     const plan = await editor.plan("delete", at(TOP, "moving"), { how: "forever" });
     const renaming = await editor.plan("rename", at(TOP, "moving"), { name: "moved" });
-    await files.write([TOP, "moving"], Buffer.from("22"));
+    await files.append([TOP, "moving"], Buffer.from("2"));
     const { failed } = await plan.apply(() => {}, NEVER);
     assert.deepEqual(
       failed.map(({ code }) => code),

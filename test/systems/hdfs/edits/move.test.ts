@@ -21,7 +21,7 @@ const nameNode = (isStandby: () => boolean): Promise<Fake> => {
 };
 
 describe("renaming a file in HDFS", () => {
-  it("takes four requests, one for an identity that the server lacks, and four per ancestor to look for a table", async () => {
+  it("looks for a writer twice and for a table once, and compares the file last", async () => {
     const fake = await nameNode(() => false);
     const session = await openedToEdit({ url: fake.url });
     try {
@@ -30,14 +30,19 @@ describe("renaming a file in HDFS", () => {
       await editor.form("rename", at("old"));
       assert.deepEqual((await editor.do("rename", at("old"), { name: "new" })).failed, []);
       const identity = "GET /jmx?get=Hadoop:service=NameNode,name=NameNodeInfo::BlockPoolId";
+      // This server has no fsck.
+      const findWriter = ["GET /fsck?path=%2Fold&openforwrite=1", "GET /webhdfs/v1/old?op=GETFILESTATUS"];
       assert.deepEqual(fake.asked, [
         identity,
         "GET /webhdfs/v1/old?op=GETFILESTATUS",
         "GET /webhdfs/v1/new?op=GETFILESTATUS",
+        ...findWriter,
         ...["_delta_log", "metadata", ".hoodie", "_spark_metadata"].map(
           (name) => `GET /webhdfs/v1/${name}?op=GETFILESTATUS`,
         ),
+        ...findWriter,
         "GET /webhdfs/v1/new?op=GETFILESTATUS",
+        "GET /webhdfs/v1/old?op=GETFILESTATUS",
         "PUT /webhdfs/v1/old?op=RENAME&destination=%2Fnew&renameoptions=NONE",
       ]);
     } finally {

@@ -96,8 +96,8 @@ describe("bringing back what was deleted in HDFS", () => {
 
   for (const [sign, later, removal, expected] of [
     ["its time", "deep/broken", ["-skipTrash"], /out has changed in the trash/],
-    ["a timestamp", "deep/part-0", ["-skipTrash"], /seem to have joined .*: deep\/part-0\d{13}$/],
-    ["the next directory at its path", "deep/broken", [], /seem to have joined .*: deep\/broken$/],
+    ["a timestamp", "deep/part-0", ["-skipTrash"], /seem to have joined .*: deep\/part-0\d{13} The server/],
+    ["the next directory at its path", "deep/broken", [], /seem to have joined .*: deep\/broken The server/],
   ] as const)
     it(`tells by ${sign} that “hdfs dfs -rm” has added to a deleted directory`, async () => {
       await write("out/deep/part-0", "first");
@@ -123,7 +123,7 @@ describe("bringing back what was deleted in HDFS", () => {
     assert.match(
       await planRestore("t"),
       new RegExp(
-        `Brings back 1 file and 2 directories .*may never have been deleted.*another one in the trash: \\S+/${real}$`,
+        `Brings back 1 file and 2 directories .*may never have been deleted.*another one in the trash: \\S+/${real} The server`,
       ),
     );
     assert.doesNotMatch(await planRestore(real), /joined|never/);

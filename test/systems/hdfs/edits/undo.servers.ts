@@ -149,7 +149,6 @@ describe("undoing an edit of HDFS", () => {
         const note = async (noted: readonly object[]) =>
           void (isDead || changes.push(...JSON.parse(JSON.stringify(noted))));
         await apply(made, { note, saveItems: assert.fail as never }).catch((error) => assert.ok(isDead, error));
-        if (id === "save") assert.match(await content("a"), /^(old|newer)$/);
         proxy.spoil = () => undefined;
         const undo = await editor.edits.planUndo?.(at(TOP), { changes }, NEVER).catch((error: unknown) => {
           assert.match(`${error}`, /was not made/);

@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { basename, delimiter, dirname } from "node:path";
 import { createInterface } from "node:readline";
+import { text } from "node:stream/consumers";
 import { classPathOptions } from "../../../../dev/servers/class-archive";
 import { LIBS } from "../../../../dev/servers/folders";
 import { SUPERUSER } from "../../../../dev/servers/hdfs-configuration";
@@ -30,14 +31,16 @@ export async function startOpenWriter({ classPath, fs }: HdfsServer): Promise<Op
     fs,
     SUPERUSER,
   ];
-  const child = spawn(countedJava(), args, { stdio: ["pipe", "pipe", "inherit"] });
+  const child = spawn(countedJava(), args);
+  // It also logs each file that a test has deleted under it.
+  const log = text(child.stderr);
   const ended = once(child, "close");
   const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
   return {
     async write(path, ...chunks) {
       child.stdin.write(`${[path, ...chunks.map((chunk) => chunk.toString("base64"))].join(" ")}\n`);
       for (let line = await lines.next(); line.value !== "flushed"; line = await lines.next())
-        if (line.done) throw new Error(`The writer ended before it flushed ${path}.`);
+        if (line.done) throw new Error(`The writer ended before it flushed ${path}: ${await log}`);
     },
     async close() {
       child.stdin.end();

@@ -1,6 +1,7 @@
 // Compares and writes the whole content of a file that fits into memory.
 
 import { createHash } from "node:crypto";
+import type { SideLossKind } from "../../../../core/contract/side-loss";
 import type { Failure } from "../../../../core/failure";
 import { type FileStatus, type Path, showPath } from "../../client/path";
 import { streamFile } from "../../documents/stream-file";
@@ -30,8 +31,7 @@ export async function hasContent(
 }
 
 /**
- * Creates or replaces a file. The old one does not go to the trash, so a single rename replaces it, and readers never
- * find the path empty. `leftBehind` says that HttpFS, which needs two renames, has left the old file behind.
+ * Creates or replaces a file. The old one does not go to the trash. `leftBehind` says that it could not be deleted.
  * @param replaces the status that the file must still have; absent if the path must be free
  */
 export async function writeContent(
@@ -39,6 +39,7 @@ export async function writeContent(
   to: Path,
   content: Uint8Array,
   { replaces, isPrivate }: Pick<UploadFile, "replaces" | "isPrivate"> = {},
+  accepted?: readonly SideLossKind[],
 ): Promise<{ readonly written: FileStatus; readonly leftBehind?: Failure }> {
   const size = content.length;
   const open = async () => ({
@@ -52,6 +53,7 @@ export async function writeContent(
     sum: await newSumKind(context),
     journal: new ChangeJournal(undefined),
     mover: new TrashMover(uncancelled(context)),
+    accepted,
   };
   const { status, cleanupFailure } = await uploadOne(
     context,

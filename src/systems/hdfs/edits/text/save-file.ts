@@ -10,9 +10,8 @@ import { joinPath, permissionText, showPath } from "../../client/path";
 import { hasAccess } from "../access";
 import { type HdfsEditContext, parentAddress, selectedTarget, type Target, userName } from "../changes";
 import { tableRemovalEffects } from "../dependents";
-import { isBeingWritten } from "../transfer/checksum";
+import { assertNoWriter } from "../open-files";
 import { uploadSideEffects } from "../transfer/upload-effects";
-import { stillOpen } from "../transfer/upload-one";
 import { ChangeJournal, toInode } from "../undo/notes";
 import { previewChanges } from "./changed-lines";
 import { hasContent, toFingerprint, writeContent } from "./content";
@@ -27,7 +26,8 @@ export async function draftSave(
   const target = await selectedTarget(context, [address]);
   const { path, status } = target;
   const shown = showPath(path);
-  if (await isBeingWritten(context, path)) throw stillOpen(path);
+  // The editor has not shown what its writer adds.
+  await assertNoWriter(context, target);
   if (!(await hasContent(context, target, toFingerprint(loaded))))
     throw new Failure({
       code: "changed",

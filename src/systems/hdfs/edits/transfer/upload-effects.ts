@@ -57,8 +57,8 @@ export function uploadLoss({ files, replaced }: UploadPlan): Loss {
       ? [
           plural(
             leftovers.length,
-            "Permanently deletes 1 unfinished upload of the same name. If it is still running, it will fail.",
-            "Permanently deletes {0} unfinished uploads of the same names. Any that is still running will fail.",
+            "Permanently deletes 1 unfinished upload of the same name, unless it is still being written.",
+            "Permanently deletes {0} unfinished uploads of the same names, unless they are still being written.",
           ),
         ]
       : []),

@@ -1,24 +1,30 @@
+import type { SideLossKind } from "../../../../core/contract/side-loss";
 import { Failure } from "../../../../core/failure";
 import { type Text, text } from "../../../../core/text";
 import { type FileStatus, joinPath, type Path, showPath } from "../../client/path";
 import {
   alreadyThere,
   assertSame,
+  changedMeanwhile,
   type HdfsEditContext,
   identifyEntry,
   remove,
   statusAt,
   uncancelled,
 } from "../changes";
+import { assertNoWriter } from "../open-files";
 import { asFailure } from "../problems";
-import { rename, tryRename } from "../rename";
+import { rename } from "../rename";
 import type { TrashMover } from "../trash";
 import { type ChangeJournal, toRevision } from "../undo/notes";
 import { copyAttributes, PRIVATE, replacementParams } from "./attributes";
-import { isBeingWritten, type SumKind } from "./checksum";
+import type { SumKind } from "./checksum";
+import { toAsideName } from "./leftovers";
 import { partName } from "./local-files";
 import { sendFile } from "./send-file";
 import type { UploadFile } from "./upload-plan";
+
+const COMPARED = ["fileId", "length", "modified", "permission", "owner", "group", "replication"] as const;
 
 interface Uploaded {
   /** The new file, before it got the attributes of the old one. */
@@ -37,13 +43,17 @@ export interface UploadRun {
   readonly mover: TrashMover;
   /** What else helps if a file cannot get the attributes of the one that it replaces. */
   readonly attributeAdvice?: Text;
+  readonly accepted?: readonly SideLossKind[];
 }
 
-/** Uploads a file under a temporary name, and renames it. An old file is never deleted before that has succeeded. */
+/**
+ * Uploads a file under a temporary name, and renames it. An old file is moved aside first. No other client finds it
+ * there, so a last comparison is final, and the file is put back if it differs.
+ */
 export async function uploadOne(
   context: HdfsEditContext,
   { source, open, to, replaces, trashPath, isPrivate }: UploadFile,
-  { sum, journal, mover, attributeAdvice }: UploadRun,
+  { sum, journal, mover, attributeAdvice, accepted }: UploadRun,
   sent: (bytes: number) => void,
 ): Promise<Uploaded> {
   const old = replaces && { path: to, status: replaces };
@@ -61,16 +71,19 @@ export async function uploadOne(
   const noted = { kind: "upload", path: joinPath(to), id: identifyEntry(status) } as const;
   try {
     if (old) {
-      if (await isBeingWritten(finishing, to)) throw stillOpen(to);
+      await assertNoWriter(finishing, old, accepted);
       const current = await assertSame(finishing, old);
       await copyAttributes(finishing, { path: to, status: current }, { path: part, status }, attributeAdvice);
-      if (!trashPath && (await tryRename(finishing, part, to, "OVERWRITE"))) return { status, compared };
-      const free = trashPath ? await mover.prepare(to, trashPath) : to.with(-1, name.replace(/part$/, "old"));
+      const free = trashPath ? await mover.prepare(to, trashPath) : to.with(-1, toAsideName(name));
       const replaced = { path: joinPath(free), id: identifyEntry(current) };
       await journal.note([{ ...noted, revision: toRevision({ ...status, permission: current.permission }), replaced }]);
       backup = free;
       await rename(finishing, to, backup);
       isBackedUp = true;
+      // In this order, a writer that closes the file in between has changed its status.
+      await assertNoWriter(finishing, { path: backup, status: current }, accepted, to);
+      const aside = await statusAt(finishing, backup);
+      if (COMPARED.some((field) => aside?.[field] !== current[field])) throw changedMeanwhile(to);
     } else await journal.note([{ ...noted, revision: toRevision(status) }]);
     await rename(finishing, part, to);
   } catch (error) {
@@ -79,14 +92,6 @@ export async function uploadOne(
   }
   return { status, compared, cleanupFailure: backup && !trashPath ? await deleteBackup(finishing, backup) : undefined };
 }
-
-/** Its writer would continue in the replaced file, or fail. */
-export const stillOpen = (path: Path): Failure =>
-  new Failure({
-    code: "changed",
-    what: text("{0} is still being written, so it was not replaced.", showPath(path)),
-    fix: text("Try again when nobody is writing to it."),
-  });
 
 async function deleteBackup(context: HdfsEditContext, backup: Path): Promise<Failure | undefined> {
   try {

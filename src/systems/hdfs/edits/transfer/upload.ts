@@ -17,6 +17,7 @@ import {
   uncancelled,
 } from "../changes";
 import { tableAdditionEffects, tableRemovalEffects } from "../dependents";
+import { predictBrokenWriters } from "../open-files";
 import { asFailure } from "../problems";
 import { TrashMover } from "../trash";
 import { ChangeJournal } from "../undo/notes";
@@ -101,10 +102,15 @@ export async function draftUpload(
   const shown = showPath(target.path);
   const lines = formatReview(plan);
   const destroys = uploadLoss(plan);
+  const writers = await predictBrokenWriters(
+    context,
+    plan.files.flatMap(({ to, replaces }) => (replaces ? { path: to, status: replaces } : [])),
+  );
   return {
     question: formatQuestion(plan, shown),
     destroys,
     undo: uploadUndo(plan),
+    sideLosses: writers.sideLosses,
     sideEffects: [
       ...(await tableRemovalEffects(
         context,
@@ -121,13 +127,14 @@ export async function draftUpload(
     detail: [...(destroys.kind === "known" && destroys.statedBy ? destroys.what : []), ...formatDetail(plan)],
     button: plan.replaced.length ? text("Upload and Replace") : text("Upload"),
     review: reviewList(words.review, lines),
-    async run(now, progress, copy) {
+    async run(now, progress, copy, accepted) {
       const tally = new Tally();
       const meter = new Meter(progress, plan.bytes);
       const journal = new ChangeJournal(copy);
       const shared = {
         sum: await newSumKind(now),
         journal,
+        accepted,
         mover: new TrashMover(uncancelled(now)),
         attributeAdvice: text("To upload it with default attributes, delete the old file first."),
       };

@@ -8,8 +8,8 @@ import { portion } from "../../../../core/wording/quantity";
 import { type EditDraft, Meter, reviewList, Tally } from "../../../kit/edits";
 import { joinPath, type Path, showPath, splitPath } from "../../client/path";
 import { changedMeanwhile, type HdfsEditContext, OBVIOUSLY_NO_LOSS } from "../changes";
-import { describeOpenFiles } from "../dependents";
 import { describeCreated } from "../destination";
+import { assertNoWriter, predictBrokenWriters } from "../open-files";
 import { asFailure } from "../problems";
 import { type NotedChange, noteSettled, readNotes } from "./notes";
 import { ChangeComparer, type Reversal } from "./reversals";
@@ -79,21 +79,27 @@ export async function draftUndo(
       : portion(amount, counted.length, first.change.kind === "upload" ? "files" : "entries");
   const planned = steps.map((step) => step.planned);
   const lines = planned.map(({ line }) => line);
-  const removed = planned.flatMap(({ removes }) => removes ?? []);
+  const writers = await predictBrokenWriters(
+    context,
+    planned.flatMap(({ removes, replaces }) => removes ?? replaces ?? []),
+  );
   const addressOf = (path: Path) => child(root(at.profile, at.connection), ...path);
   return {
     question: words.question(name(counted.length)),
     destroys: OBVIOUSLY_NO_LOSS,
-    sideEffects: [
-      ...abbreviate(describeCreated(planned.flatMap(({ creates }) => (creates ? [creates] : [])))),
-      ...(await describeOpenFiles(context, removed)),
-    ],
+    lacksConditionalWrite: true,
+    sideLosses: writers.sideLosses,
+    sideEffects: abbreviate(describeCreated(planned.flatMap(({ creates }) => (creates ? [creates] : [])))),
     writes: [],
-    warnings: [...abbreviate(planned.flatMap(({ caution }) => caution ?? [])), ...abbreviate(left)],
+    warnings: [
+      ...abbreviate(planned.flatMap(({ caution }) => caution ?? [])),
+      ...abbreviate(left),
+      ...writers.warnings,
+    ],
     detail: lines.length === 1 ? lines.map(verbatim) : [],
     button: text("Undo"),
     review: reviewList(text("Changes"), lines),
-    async run(now, progress, copy) {
+    async run(now, progress, copy, accepted) {
       const tally = new Tally();
       const meter = new Meter(progress, steps.length);
       const comparer = new ChangeComparer(now, noted);
@@ -110,10 +116,12 @@ export async function draftUndo(
           if (current.kind === "possible") {
             // The user has not been asked about these.
             if ((current.caution && !caution) || (current.creates && !creates)) throw changedMeanwhile(path);
+            const leaving = current.removes ?? current.replaces;
+            if (leaving) await assertNoWriter(now, leaving, accepted);
             tally.change(...[path, ...(current.touches ?? [])].map((touched) => addressOf(touched.slice(0, -1))));
             // An open editor must show the earlier content.
             if (change.kind === "save" || change.kind === "upload") tally.change(addressOf(path));
-            await current.run(copy);
+            await current.run(copy, accepted);
             if (change.kind === first.change.kind) undone++;
           }
           finished.push(change.path);

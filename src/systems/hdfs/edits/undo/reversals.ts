@@ -1,10 +1,12 @@
 // Compares one noted change with the server. An undo does that for its plan, and again just before it writes.
 
+import type { SideLossKind } from "../../../../core/contract/side-loss";
 import type { UndoCopy } from "../../../../core/contract/undo";
 import { Failure, hasCode } from "../../../../core/failure";
 import { type Text, text } from "../../../../core/text";
 import { type FileStatus, type Path, permissionWords, showPath, splitPath } from "../../client/path";
 import {
+  assertSame,
   type HdfsEditContext,
   identifyEntry,
   remove,
@@ -19,8 +21,7 @@ import { inspectDestination, moveInto } from "../destination";
 import { asFailure } from "../problems";
 import { rename } from "../rename";
 import { hasContent, toFingerprint, writeContent } from "../text/content";
-import { isBeingWritten } from "../transfer/checksum";
-import { stillOpen } from "../transfer/upload-one";
+import { listMovedAside } from "../transfer/leftovers";
 import { TrashMover, trashPathFor } from "../trash";
 import { TrashLocator } from "../trash-locator";
 import { type NotedChange, type NotedChangeOf, type NotedEdit, noteSuccessor, toInode, toRevision } from "./notes";
@@ -36,9 +37,11 @@ export interface Reversal {
   readonly creates?: Path;
   /** The entry that leaves a path outside the trash. */
   readonly removes?: Pick<Target, "path" | "status">;
+  /** The file that gives way to an earlier one. */
+  readonly replaces?: Pick<Target, "path" | "status">;
   /** The paths that change besides that of the noted change. */
   readonly touches?: readonly Path[];
-  run(copy: UndoCopy | undefined): Promise<void>;
+  run(copy: UndoCopy | undefined, accepted?: readonly SideLossKind[]): Promise<void>;
 }
 
 /** settled: the change was never made, or is undone already · left: undoing it is impossible, or would harm later work */
@@ -107,7 +110,7 @@ export class ChangeComparer {
       caution: await this.describeChangeInTrash(change, trashed),
       creates: destination.missing,
       touches: [trashed.path, destination.topmostNew],
-      run: () => moveInto(this.context, trashed.path, path, destination),
+      run: () => moveInto(this.context, trashed, path, destination),
     };
   }
 
@@ -148,7 +151,7 @@ export class ChangeComparer {
       creates: destination.missing,
       removes: { path: from, status },
       touches: [from, destination.topmostNew],
-      run: () => moveInto(this.context, from, path, destination),
+      run: () => moveInto(this.context, { path: from, status }, path, destination),
     };
   }
 
@@ -181,8 +184,10 @@ export class ChangeComparer {
       return {
         kind: "possible",
         line,
-        ...(old ? { touches: [old.path] } : { removes: { path, status: occupant } }),
-        run: () => this.takeBackUpload(path, old?.path),
+        ...(old
+          ? { touches: [old.path], replaces: { path, status: occupant } }
+          : { removes: { path, status: occupant } }),
+        run: () => this.takeBackUpload({ path, status: occupant }, old?.path),
       };
     if (!old) return SETTLED;
     return {
@@ -190,14 +195,14 @@ export class ChangeComparer {
       line,
       creates: destination.missing,
       touches: [old.path, destination.topmostNew],
-      run: () => moveInto(this.context, old.path, path, destination),
+      run: () => moveInto(this.context, old, path, destination),
     };
   }
 
-  private async takeBackUpload(path: Path, old: Path | undefined): Promise<void> {
-    // The status of a file does not show what its writer has appended so far.
-    if (await isBeingWritten(this.context, path)) throw stillOpen(path);
-    const trashed = await this.mover.move(path, await trashPathFor(this.context, path));
+  private async takeBackUpload(uploaded: Pick<Target, "path" | "status">, old: Path | undefined): Promise<void> {
+    const { path } = uploaded;
+    const check = () => assertSame(this.context, uploaded);
+    const trashed = await this.mover.move(path, await trashPathFor(this.context, path), check);
     if (!old) return;
     // With the path empty, the second rename is not canceled any more.
     await rename(uncancelled(this.context), old, path).catch((cause: unknown) => {
@@ -212,18 +217,44 @@ export class ChangeComparer {
   }
 
   /** Each save and each undo makes a new file, so only the content shows that an earlier save is in effect again. */
-  private async compareSave({ before, after, replaced }: NotedChangeOf<"save">, path: Path): Promise<Comparison> {
+  private async compareSave(change: NotedChangeOf<"save">, path: Path): Promise<Comparison> {
     const { context } = this;
     const status = await statusAt(context, path);
-    if (!status) return leaveChanged(path);
+    if (status) return this.compareText(change, path, status);
+    // The save, or an earlier undo, may have ended between its two renames.
+    for (const aside of await listMovedAside(context, path)) {
+      const found = await this.compareText(change, path, aside.status, aside.path);
+      if (found.kind === "left") continue;
+      return {
+        kind: "possible",
+        line: `${showPath(aside.path)} → ${showPath(path)}`,
+        async run(copy, accepted) {
+          await rename(context, aside.path, path);
+          if (found.kind === "possible") await found.run(copy, accepted);
+        },
+      };
+    }
+    return leaveChanged(path);
+  }
+
+  /** @param present where the file is now, if not at `path` */
+  private async compareText(
+    { before, after, replaced }: NotedChangeOf<"save">,
+    path: Path,
+    status: FileStatus,
+    present = path,
+  ): Promise<Comparison> {
+    const { context } = this;
+    const file = { path: present, status };
     const earlier = Buffer.from(before, "base64");
-    if (!(await hasContent(context, { path, status }, after)))
-      return (await hasContent(context, { path, status }, toFingerprint(earlier))) ? SETTLED : leaveChanged(path);
+    if (!(await hasContent(context, file, after)))
+      return (await hasContent(context, file, toFingerprint(earlier))) ? SETTLED : leaveChanged(path);
     return {
       kind: "possible",
       line: showPath(path),
-      async run(copy) {
-        const { written, leftBehind } = await writeContent(context, path, earlier, { replaces: status });
+      replaces: file,
+      async run(copy, accepted) {
+        const { written, leftBehind } = await writeContent(context, path, earlier, { replaces: status }, accepted);
         await noteSuccessor(copy, replaced, toInode(written));
         if (leftBehind) throw leftBehind;
       },

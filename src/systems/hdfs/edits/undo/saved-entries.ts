@@ -1,4 +1,5 @@
 // Shows what a copy has, finds the entries that HDFS keeps for it, and brings them back under another name.
+
 import { type Address, child, root } from "../../../../core/address";
 import { shown } from "../../../../core/bytes";
 import type { KeptDocument } from "../../../../core/contract/edit";
@@ -12,7 +13,6 @@ import { askToAddSuffix, askToBringBack, nameInUse, nothingSaved, suggestOtherNa
 import { type FileStatus, type Path, permissionWords, showPath, splitPath } from "../../client/path";
 import { streamFile } from "../../documents/stream-file";
 import {
-  assertSame,
   type HdfsEditContext,
   identifyEntry,
   makeDirectory,
@@ -23,6 +23,7 @@ import {
 } from "../changes";
 import { tableAdditionEffects } from "../dependents";
 import { describeCreated, inspectDestination, moveInto } from "../destination";
+import { assertNoWriter, predictBrokenWriters } from "../open-files";
 import { asFailure } from "../problems";
 import { writeContent } from "../text/content";
 import { TrashLocator } from "../trash-locator";
@@ -148,6 +149,9 @@ interface Step {
   readonly missing: Path | undefined;
 }
 
+/** No program opens a file in the trash, so only a moved entry can have a writer that knows its present path. */
+const listLeaving = ({ change, kept }: Step): readonly Entry[] => (kept && change.kind === "move" ? [kept] : []);
+
 /** Each entry returns to its earlier directory. */
 export async function draftUnderName(
   context: HdfsEditContext,
@@ -166,12 +170,15 @@ export async function draftUnderName(
     ({ change, kept, to }) => `${showPath(kept?.path ?? splitPath(change.path))} → ${showPath(to)}`,
   );
   const paths = steps.map(({ to }) => to);
+  const writers = await predictBrokenWriters(context, steps.flatMap(listLeaving));
   return {
     question:
       changes.length === 1
         ? askToBringBack(showPath(splitPath(first.change.path)), showPath(first.to))
         : askToAddSuffix(describe(steps.length), name),
     destroys: OBVIOUSLY_NO_LOSS,
+    lacksConditionalWrite: true,
+    sideLosses: writers.sideLosses,
     sideEffects: [
       ...describeCreated(steps.flatMap(({ missing }) => (missing ? [missing] : []))),
       ...(await tableAdditionEffects(context, paths)),
@@ -180,11 +187,12 @@ export async function draftUnderName(
     warnings: [
       ...(first.kept ? [] : [text("Only you can read the new file, until you change its permission.")]),
       ...lost,
+      ...writers.warnings,
     ],
     detail: first.kept && lines.length === 1 ? lines.map(verbatim) : [],
     button: text("Bring Back"),
     review: reviewList(text("Changes"), lines),
-    async run(now, _progress, copy) {
+    async run(now, _progress, copy, accepted) {
       const tally = new Tally();
       await tally.each(
         steps,
@@ -192,6 +200,7 @@ export async function draftUnderName(
         async (step) => {
           const { change, kept, to, missing } = step;
           tally.change(...[missing ?? to, kept?.path ?? to].map((path) => toAddress(at, path.slice(0, -1))));
+          for (const entry of listLeaving(step)) await assertNoWriter(now, entry, accepted);
           await bringBack(now, step);
           if (kept) await noteSettled(copy, [change.path]);
         },
@@ -224,8 +233,7 @@ async function planSteps(context: HdfsEditContext, changes: readonly NotedChange
 
 async function bringBack(context: HdfsEditContext, { change, kept, to, missing }: Step): Promise<void> {
   if (kept) {
-    await assertSame(context, kept);
-    await moveInto(context, kept.path, to, { missing, topmostNew: to });
+    await moveInto(context, kept, to, { missing, topmostNew: to });
   } else if (change.kind === "save") {
     if (missing) await makeDirectory(context, missing);
     // The copy does not say who could read the text.
