@@ -67,6 +67,15 @@ describe("edits of ZooKeeper", () => {
     await apply(await plan("delete", ["twin"]));
   });
 
+  it("do not give a new znode an ACL that its parent has lost since the plan", async () => {
+    await write("/closing", "");
+    const planned = await plan("create", ["closing"], { name: "secret" });
+    await zkCli(server, "setAcl /closing world:anyone:crda");
+    await assert.rejects(apply(planned), /closing has changed in the meantime/);
+    assert.match(await zkCli(server, "ls /closing"), /^\[\]$/m);
+    await apply(await plan("delete", ["closing"]));
+  });
+
   it("create znodes with those that are missing above them, of every lifetime", async () => {
     const data = Buffer.from("端口=80");
     const planned = await plan("create", [], { name: "app/配置/web", life: "persistent", data });

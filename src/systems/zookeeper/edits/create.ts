@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { root } from "../../../core/address";
 import type { Answers, EditInput } from "../../../core/contract/edit";
 import { ONLY_ADDS } from "../../../core/edits/edit-plan";
@@ -7,7 +8,7 @@ import { duration, type Text, text } from "../../../core/text";
 import { allDone, checked, invalid, readContentAnswer, unsure } from "../../kit/edits";
 import { create, exists, getAcl, type Lifetime } from "../client/requests";
 import { addressAt, nameProblem, namesIn, pathBelow, type ZnodePath } from "../tree/target";
-import { selectedZnode, shownZnode, type ZnodeEditKind } from "./context";
+import { changedMeanwhile, selectedZnode, shownZnode, type ZnodeEditKind } from "./context";
 import { MAX_ACCEPTED_BYTES, TOO_LARGE } from "./set-data";
 import { compareWithSiblings } from "./siblings";
 
@@ -103,6 +104,7 @@ export const creation: ZnodeEditKind = {
       detail: [text("It gets the ACL of {0}.", shownZnode(nearest))],
       button: text("Create"),
       async run({ client, signal }) {
+        if (!isDeepStrictEqual(await client.one(getAcl(nearest), signal), acl)) throw changedMeanwhile(nearest);
         const done: Text[] = [];
         let next = path;
         try {

@@ -56,6 +56,8 @@ export const deletion: ZnodeEditKind = {
             ]
           : []),
       ),
+      // The server compares only the version, which a znode that was created again can have too.
+      lacksConditionalWrite: true,
       sideEffects: [],
       writes: [],
       warnings: [text("This cannot be undone.")],
@@ -126,7 +128,8 @@ async function deleteAll(
       );
       for (const [index, one] of next.entries()) {
         const stat = now[index];
-        if (stat && !isFailure(stat) && !isSameZnode(stat, one)) tally.fail(changedMeanwhile(one.path));
+        if (hasCode(stat, "notFound")) gone++;
+        else if (stat && !isFailure(stat) && !isSameZnode(stat, one)) tally.fail(changedMeanwhile(one.path));
         else sent.push(one);
       }
       const responses = await client.ask(

@@ -46,7 +46,7 @@ export async function savePlan(
   throw changedMeanwhile(target.path);
 }
 
-/** The server compares the version, and refuses the change if anybody else was faster. */
+/** The server compares the version, but cannot tell a znode from one that was created again with that version. */
 function change(
   { address, path }: Target,
   { data: before, stat }: Znode,
@@ -56,6 +56,7 @@ function change(
   return {
     question: text("Save {0}?", name),
     destroys: overwriteLoss(before.length),
+    lacksConditionalWrite: true,
     sideEffects: [
       ...(stat.session
         ? [text("It is ephemeral: the client with the session {0} may rely on its data or overwrite it.", stat.session)]

@@ -3,6 +3,7 @@ import type { EditSource } from "../../../core/contract/edit";
 import type { Access } from "../../../core/contract/system";
 import { editSource } from "../../kit/edits";
 import type { Client } from "../client/client";
+import { sync } from "../client/requests";
 import type { ZnodeEditKind } from "./context";
 import { creation } from "./create";
 import { deletion } from "./delete";
@@ -29,7 +30,8 @@ export const zooKeeperEdits = (client: Client, access: Access, decoder?: ValueDe
       const changing = client.forEdits();
       try {
         // Whatever fails before there is a session has changed nothing.
-        await changing.about(signal);
+        // A follower must also catch up, since it answers the last comparison itself.
+        await changing.one(sync, signal);
         return await run({ client: changing, signal });
       } finally {
         await changing.close();
