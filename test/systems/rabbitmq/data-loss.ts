@@ -186,7 +186,7 @@ export function losesNoMessages(server: () => OwnNeighbour): void {
     for (const _ of numbers(2))
       assert.match(await move("limit-1", { to: "target" }, reader), /denied access to your user/);
     assert.deepEqual(await broker.drainNumbers("limit-1"), numbers(3));
-    await assert.rejects(editor.plan("peek", queueAt("limit-1"), { count: "3" }), /no dead-letter queue/);
+    await assert.rejects(editor.plan("peek", queueAt("limit-1"), { count: "3" }), /last delivery/);
   });
 
   it("peeks without a dead-letter queue once the user accepts the risk", async () => {
@@ -256,7 +256,9 @@ export function losesNoMessages(server: () => OwnNeighbour): void {
   it("does not log in to a broker of another cluster", async () => {
     const listeners = [{ protocol: "amqp", port: amqpPort(server().dir) }];
     const body = { rabbitmq_version: "4.2.5", cluster_name: "other", listeners, effective_policy_definition: {} };
-    const api = createServer((_, response) => response.end(JSON.stringify(body)));
+    const api = createServer(({ url = "" }, response) =>
+      response.end(JSON.stringify(url.startsWith("/api/connections") ? [] : body)),
+    );
     await once(api.listen(0, "127.0.0.1"), "listening");
     try {
       await broker.fill("source", 3);
@@ -336,10 +338,27 @@ export function losesNoMessages(server: () => OwnNeighbour): void {
     assert.equal((await broker.drainNumbers("doomed")).length, 40);
   });
 
+  it("purges messages that arrive after the plan only if the user has chosen that", async () => {
+    await broker.fill("doomed", 2);
+    const plan = await editor.plan("purge", queueAt("doomed"), { ifChanged: "delete" });
+    assert.match(planned(plan), /arrived after the count are deleted too/);
+    await broker.fill("doomed", 3);
+    assert.deepEqual(told(await plan.apply(() => {}, NEVER)), ["1 queue was purged."]);
+    assert.deepEqual(await broker.drainNumbers("doomed"), []);
+  });
+
+  it("does not delete a queue that has got a consumer since the plan", async () => {
+    const plan = await editor.plan("deleteQueue", queueAt("doomed"));
+    await connected(server(), async (channel) => {
+      await channel.consume("doomed", () => {});
+      assert.match(told(await plan.apply(() => {}, NEVER)).join(), /doomed has changed since it was counted/);
+    });
+  });
+
   it("does not delete a queue that was shown as empty and has messages now", async () => {
     const plan = await editor.plan("deleteQueue", queueAt("doomed"));
     await broker.fill("doomed", 3);
-    assert.match(told(await plan.apply(() => {}, NEVER)).join(), /no longer empty/);
+    assert.match(told(await plan.apply(() => {}, NEVER)).join(), /doomed has changed since it was counted/);
     assert.deepEqual(await broker.drainNumbers("doomed"), numbers(3));
     await assert.rejects(editor.plan("purge", queueAt("retention")), /cannot be purged/);
   });

@@ -229,14 +229,17 @@ export function edits(server: () => OwnNeighbour): void {
       channel.sendToQueue("once-again", Buffer.from("x"));
       await channel.waitForConfirms();
     });
+    // A dead-letter queue would keep the message, but no consumer would get it.
+    await assert.rejects(editor.plan("peek", queueAt("once-again"), { count: "9" }), /last delivery/);
+    assert.equal((await editor.form("peek", queueAt("once-again")))[0]?.fallback, "refuse");
     assert.match(
-      planned(await editor.plan("peek", queueAt("once-again"), { count: "9" })),
+      planned(await editor.plan("peek", queueAt("once-again"), { count: "9", atLimit: "drop" })),
       /delivery limit of 1 are dropped unless/,
     );
-    assert.deepEqual(told(await editor.do("peek", queueAt("once-again"), { count: "9" })), [
+    assert.deepEqual(told(await editor.do("peek", queueAt("once-again"), { count: "9", atLimit: "drop" })), [
       "Peeked at 1 message in once-again.",
     ]);
-    const last = await editor.do("peek", queueAt("once-again"), { count: "9" });
+    const last = await editor.do("peek", queueAt("once-again"), { count: "9", atLimit: "drop" });
     assert.deepEqual(told(last), [
       "Peeked at 1 message in once-again.",
       "1 message was then dropped or dead-lettered.",

@@ -59,11 +59,44 @@ export function namesOtherProtocols(server: () => OwnNeighbour): void {
       assert.doesNotMatch(plan, /Nothing is deleted/);
     }));
 
-  it("says on the card and in a comparison that its messages are not counted", async () => {
+  /** Runs while a client is connected to the default virtual host, and waits until the server has forgotten it. */
+  async function withClient(use: () => Promise<void>): Promise<void> {
     const socket = connect(amqpPort(server().dir), "127.0.0.1").resume();
     socket.write(HANDSHAKE);
     const timer = setInterval(() => socket.write(HEARTBEAT), 5_000);
+    const isListed = async () => /AMQP 1\b/.test(JSON.stringify(await manage("GET", "connections?columns=protocol")));
     try {
+      await eventually("the client", isListed, (listed) => listed);
+      await use();
+    } finally {
+      clearInterval(timer);
+      socket.destroy();
+      await eventually("the client's end", isListed, (listed) => !listed);
+    }
+  }
+
+  it("refuses to move or send back messages in its virtual host, also after the plan", () =>
+    using(opened(server(), { access: "edit" }), async (session) => {
+      const editor = new SessionEditor(session);
+      const settings = { "x-dead-letter-exchange": "", "x-dead-letter-routing-key": "mixed.dead" };
+      await manage("PUT", "queues/%2F/mixed.dead", { durable: true });
+      await manage("PUT", "queues/%2F/mixed", { durable: true, arguments: settings });
+      const earlier = await editor.plan("move", queueAt("mixed.dead"), { to: "mixed" });
+      await withClient(async () => {
+        const refusal = /mixed.dead could lose properties.*use AMQP 1.0/;
+        await assert.rejects(
+          earlier.apply(() => {}, NEVER),
+          refusal,
+        );
+        await assert.rejects(editor.plan("move", queueAt("mixed.dead"), { to: "mixed" }), refusal);
+        await assert.rejects(editor.plan("sendBack", queueAt("mixed.dead"), { count: "all" }), refusal);
+        await editor.plan("move", queueAt("one", "plain"), { to: "other" });
+      });
+      for (const name of ["mixed", "mixed.dead"]) await manage("DELETE", `queues/%2F/${name}`);
+    }));
+
+  it("says on the card and in a comparison that its messages are not counted", () =>
+    withClient(async () => {
       const sample = await eventually(
         "the card's warning",
         () => using(opened(server()), async ({ overview }) => overview?.sample(NEVER)),
@@ -78,9 +111,5 @@ export function namesOtherProtocols(server: () => OwnNeighbour): void {
         assert.match(used.why ?? "", /Messages over AMQP 1.0: /);
         assert.match(unused.hint ?? "", /does not count messages over AMQP 1.0/);
       });
-    } finally {
-      clearInterval(timer);
-      socket.destroy();
-    }
-  });
+    }));
 }

@@ -117,6 +117,10 @@ export function assertPolicyKnown({ isPolicyKnown, shownName }: QueueLimits): vo
 
 export const mayDrop = (queue: string): Text => text("{0} could drop messages.", queue);
 
+/** Whether a message can push another one out. No publish depends on the length, so only a count before it can tell. */
+export const dropsAtMaxLength = ({ overflow, maxLength }: QueueLimits): boolean =>
+  overflow === "drop-head" && maxLength !== undefined;
+
 /** Throws if that many more messages would push others out of the queue. */
 export function assertRoom(queue: QueueLimits, incoming: number, ready = queue.ready ?? 0): void {
   const { overflow, maxLength, shownName } = queue;

@@ -1,9 +1,11 @@
 import { shown } from "../../../core/bytes";
 import type { Loss } from "../../../core/contract/edit";
 import { knownLoss, unknownLoss } from "../../../core/edits/edit-plan";
+import { Failure } from "../../../core/failure";
 import { count, duration, joinSentences, type Text, text } from "../../../core/text";
 import { invalid } from "../../kit/edits";
 import { MOVE_ID } from "../client/content-header";
+import { listConverted } from "../client/protocols";
 import type { Queue } from "../client/queues";
 import { hasFeature } from "../client/version";
 import type { RabbitEditContext } from "./context";
@@ -36,7 +38,27 @@ export interface Move extends MoveOptions {
 
 /** Reads both queues, and rejects a target that confirms messages without keeping them. */
 export async function checkMove(context: RabbitEditContext, queue: Queue, options: MoveOptions): Promise<Move> {
-  return checkTarget(context, await readSource(context, queue), options);
+  const source = await readSource(context, queue);
+  await assertNoConversion(context, source);
+  return checkTarget(context, source, options);
+}
+
+/** RabbitMQ tells neither a message's protocol nor a connection's queues, so any such client of the virtual host counts. */
+export async function assertNoConversion(
+  { api, signal }: RabbitEditContext,
+  { serverVersion, vhost, shownName }: SourceQueue,
+): Promise<void> {
+  const protocols = await listConverted(api, serverVersion, vhost, signal);
+  if (protocols.length === 0) return;
+  throw new Failure({
+    code: "unsupported",
+    what: text("The messages in {0} could lose properties, so none was moved.", shownName),
+    why: text(
+      "Clients of its virtual host use {0}, and a move converts their messages to AMQP 0-9-1.",
+      protocols.join(", "),
+    ),
+    fix: text("Move them with a client of their own protocol."),
+  });
 }
 
 export async function checkTarget(

@@ -13,7 +13,8 @@ import {
   recounted,
   settingsChanged,
 } from "./context";
-import { assertRoom, delayNotes, readSource } from "./limits";
+import { assertRoom, delayNotes, dropsAtMaxLength, readSource } from "./limits";
+import { withLiveCounts } from "./live-counts";
 import { checkMove, type Move } from "./move-checks";
 import { MoveRoutes } from "./move-routes";
 import { Mover } from "./mover";
@@ -62,7 +63,7 @@ export const USER_ID: EditInput = {
   ],
 };
 
-/** Moves all messages that wait to another queue. */
+/** Moves as many messages as the plan has counted to another queue. */
 export const moving: RabbitEditKind = {
   async form(context, addresses) {
     await readSource(context, await queueAt(context, addresses));
@@ -78,25 +79,20 @@ export const moving: RabbitEditKind = {
       useOriginalRoute: typed(answers, "route") === "original",
       renameUserId: typed(answers, "userId") === "header",
     });
-    const { ready } = move.source;
+    const ready = (await withLiveCounts(context, [move.source]))[0]?.ready;
     assertRoom(move.target, ready ?? 0);
     return plan({ ...queue, ready }, move);
   },
 };
 
-/** @param limit what a stopped move has left, so that its continuation ignores messages that have arrived since */
-function plan(
-  queue: QueueTarget,
-  planned: Move,
-  moveId = randomUUID(),
-  limit?: number,
-): CheckedDraft<RabbitEditContext> {
+function plan(queue: QueueTarget, planned: Move, moveId = randomUUID()): CheckedDraft<RabbitEditContext> {
   const { shownName, vhost, address, ready } = queue;
   const { destroys, sideEffects, to } = planned;
   const { shownName: target, consumers } = planned.target;
   return {
     question: text("Move the messages from {0} to {1}?", shownName, target),
     destroys,
+    lacksConditionalWrite: dropsAtMaxLength(planned.target),
     sideEffects,
     writes: [],
     warnings: [
@@ -132,26 +128,39 @@ function plan(
         moveId,
       );
       const routes = new MoveRoutes(new ReturnChecks(context, vhost), move);
-      const mover = new Mover(new Channel(await openAmqp(vhost)), publisher, routes, limit);
+      const mover = new Mover(new Channel(await openAmqp(vhost)), publisher, routes, ready);
       const message = text("{0} to {1}", shownName, target);
       const {
         moved,
         left = 0,
+        surplus,
         failed,
         warnings,
       } = await mover.run(signal, (fraction) => progress({ text: message, fraction }));
       if (moved) context.peeked.forgetPeek(vhost, queue.name);
-      if (moved) await recounted(context, queue, left, progress);
+      if (moved) await recounted(context, queue, left + surplus, progress);
       return {
         done:
           moved || !failed.length
             ? [plural(moved, "Moved 1 message to {1}.", "Moved {0} messages to {1}.", target)]
             : [],
-        warnings,
+        warnings: [
+          ...warnings,
+          ...(surplus
+            ? [
+                plural(
+                  surplus,
+                  "1 message arrived after the plan, and stays in {1}.",
+                  "{0} messages arrived after the plan, and stay in {1}.",
+                  shownName,
+                ),
+              ]
+            : []),
+        ],
         failed,
         left: left > 0 ? [plural(left, "1 message is still in {1}.", "{0} messages are still in {1}.", shownName)] : [],
         changed: [address, child(top, vhost, "queues", to)],
-        ...(left > 0 && !failed.length ? { rest: plan({ ...queue, ready: left }, move, moveId, left) } : {}),
+        ...(left > 0 && !failed.length ? { rest: plan({ ...queue, ready: left }, move, moveId) } : {}),
       };
     },
   };

@@ -54,6 +54,8 @@ export interface MoveResult {
   readonly moved: number;
   /** messages that were there at the start and were not moved; absent if unknown */
   readonly left?: number;
+  /** The ready messages that were beyond the limit at the start. */
+  readonly surplus: number;
   readonly failed: readonly Failure[];
   readonly warnings: readonly Text[];
 }
@@ -87,6 +89,8 @@ export class Mover {
   private cameBack = 0;
   /** Fixed at the start, so that the move ends although new messages arrive. */
   private total: number | undefined;
+  /** The ready messages when the first one was taken. */
+  private waiting: number | undefined;
   /** published messages of the current batch */
   private inTransit = 0;
   /** true while a message may be checked out that the source would drop if it were requeued */
@@ -115,7 +119,7 @@ export class Mover {
     try {
       if (hasDeliveryLimit && this.routes.usesDefaultExchange) await this.channel.assertMayPublish();
       let size = 1;
-      while (this.handled < (this.total ?? 1) && !signal.aborted && !this.failed.length) {
+      while (this.handled < (this.total ?? Math.min(1, this.limit)) && !signal.aborted && !this.failed.length) {
         await this.checkRoom();
         const bytes = await connection.request(`basic.get ×${size}, basic.publish, basic.ack`, () =>
           this.moveBatch(size),
@@ -144,7 +148,8 @@ export class Mover {
           ),
         ]
       : [];
-    return { moved, arrived, failed, warnings, left: isUnknown ? undefined : total - moved };
+    const surplus = Math.max(0, (this.waiting ?? 0) - this.limit);
+    return { moved, arrived, failed, warnings, surplus, left: isUnknown ? undefined : total - moved };
   }
 
   private async checkRoom(): Promise<void> {
@@ -181,7 +186,8 @@ export class Mover {
     batch.responses++;
     batch.last = delivery;
     batch.bytes += header.bodyBytes;
-    this.total ??= Math.min(this.limit, remaining + 1);
+    this.waiting ??= remaining + 1;
+    this.total ??= Math.min(this.limit, this.waiting);
     this.isAtRisk = deliveryLimit !== undefined && header.deliveryCount >= deliveryLimit;
     const mayHold = !this.isAtRisk && this.skipped.length + this.cameBack < MAX_SKIPPED;
     if (publisher.hasPublished(header)) {

@@ -18,7 +18,7 @@ import {
   settingsChanged,
 } from "./context";
 import type { MessageContent } from "./conventions";
-import { deadLetterQueues, mayDrop, readSource, type SourceQueue } from "./limits";
+import { mayDrop, readSource, type SourceQueue } from "./limits";
 
 const MAX_MESSAGES = 1_000;
 
@@ -39,14 +39,14 @@ const AT_LIMIT: EditInput = {
   name: "atLimit",
   type: "choice",
   label: text("Delivery limit"),
-  help: text("This queue has a delivery limit and no dead-letter queue."),
+  help: text("A peek counts against the delivery limit of this queue, so it can use up a message's last delivery."),
   fallback: "refuse",
   options: [
     { value: "refuse", label: text("Do Not Peek") },
     {
       value: "drop",
       label: text("Peek Anyway"),
-      detail: text("Messages that have reached the limit are shown, and the server deletes them."),
+      detail: text("Messages that have reached the limit are shown, and the server deletes or dead-letters them."),
     },
   ],
 };
@@ -55,8 +55,9 @@ const AT_LIMIT: EditInput = {
 export const peeking: RabbitEditKind = {
   async form(context, addresses) {
     const source = await readSource(context, await queueAt(context, addresses), "nack");
-    const mayLose = source.deliveryLimit !== undefined && (await deadLetterQueues(context, source)).queues.length === 0;
-    return mayLose ? [AT_LIMIT, { ...COUNT, onlyIf: ({ atLimit }) => atLimit === "drop" }] : [COUNT];
+    return source.deliveryLimit === undefined
+      ? [COUNT]
+      : [AT_LIMIT, { ...COUNT, onlyIf: ({ atLimit }) => atLimit === "drop" }];
   },
 
   async draft(context, addresses, answers) {
@@ -135,16 +136,15 @@ export const peeking: RabbitEditKind = {
   },
 };
 
-/** Rejects if a message that exceeds the delivery limit has no queue to go to, unless the user accepts that. */
+/** Rejects if a peek can use up a message's last delivery, unless the user has chosen that. */
 async function checkSource(context: RabbitEditContext, queue: QueueTarget, { atLimit }: Answers): Promise<SourceQueue> {
   const source = await readSource(context, queue, "nack");
   const { deliveryLimit, shownName } = source;
-  if (deliveryLimit === undefined || atLimit === "drop" || (await deadLetterQueues(context, source)).queues.length)
-    return source;
+  if (deliveryLimit === undefined || atLimit === "drop") return source;
   throw invalid(
     mayDrop(shownName),
     text(
-      "Peeking counts against its delivery limit of {0}, and it has no dead-letter queue. Add one, or remove the limit (delivery-limit -1 in RabbitMQ 4).",
+      "Peeking counts against its delivery limit of {0}, and can use up a message's last delivery. Remove the limit (delivery-limit -1 in RabbitMQ 4), or use RabbitMQ 4.3.",
       count(deliveryLimit),
     ),
   );

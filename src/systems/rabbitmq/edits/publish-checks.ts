@@ -4,8 +4,8 @@ import { size, text } from "../../../core/text";
 import { invalid } from "../../kit/edits";
 import { findDestinations, type Route } from "../client/routing";
 import type { RabbitEditContext } from "./context";
-import { assertRoom, mayDrop, type QueueLimits, readLimits } from "./limits";
-import { withLiveCounts } from "./live-counts";
+import { assertRoom, dropsAtMaxLength, mayDrop, type QueueLimits, readLimits } from "./limits";
+import { useLiveCounts } from "./live-counts";
 
 /** Each takes two requests, and a fanout exchange can have thousands. */
 const MAX_CHECKED_QUEUES = 50;
@@ -67,7 +67,12 @@ function assertKeeps(queue: QueueLimits, bytes: number): void {
 }
 
 /** Repeats the length check with current counts. Publish must work without AMQP too: the plan has stated the risk. */
-export async function assertRoomNow(context: RabbitEditContext, queues: readonly QueueLimits[]): Promise<void> {
-  const limited = queues.filter(({ overflow, maxLength }) => overflow === "drop-head" && maxLength !== undefined);
-  for (const queue of await withLiveCounts(context, limited)) assertRoom(queue, 1);
-}
+export const publishIfRoom = <T>(
+  context: RabbitEditContext,
+  queues: readonly QueueLimits[],
+  publish: () => Promise<T>,
+): Promise<T> =>
+  useLiveCounts(context, queues.filter(dropsAtMaxLength), (counted) => {
+    for (const queue of counted) assertRoom(queue, 1);
+    return publish();
+  });

@@ -12,8 +12,8 @@ import { exchangeLabel } from "../tree/nodes";
 import { nameIn, requireTarget } from "../tree/target";
 import { changeFailure, type RabbitEditContext, type RabbitEditKind, settingsChanged } from "./context";
 import { compareMessage, contentTypeNotes } from "./conventions";
-import { delayNotes, expiryNotes } from "./limits";
-import { assertRoomNow, checkPublish } from "./publish-checks";
+import { delayNotes, dropsAtMaxLength, expiryNotes } from "./limits";
+import { checkPublish, publishIfRoom } from "./publish-checks";
 import {
   HEADERS_INPUT,
   lengthProblem,
@@ -116,6 +116,7 @@ export async function planPublish(
         summary: text("No queue receives the routing key {0}, so the message will be dropped.", key || '""'),
       }),
     destroys,
+    lacksConditionalWrite: queues.some(dropsAtMaxLength),
     sideEffects: [...compareMessage(message, peeked), ...queues.flatMap(expiryNotes)],
     compared: [{ label: text("Message"), bytes: content, source: { name: sampled, role: "value" }, neighbors }],
     writes: [
@@ -146,19 +147,18 @@ export async function planPublish(
       const { api, signal } = now;
       const current = await checkPublish(now, vhost, route, content.length);
       if (destroys.kind === "nothing" && current.destroys.kind !== "nothing") throw settingsChanged();
-      await assertRoomNow(now, current.queues);
       const request = "POST /api/exchanges/{vhost}/{exchange}/publish";
       const options = { body: JSON.stringify(body) };
-      const response = await api
-        .object(request, [vhost, exchange || DEFAULT_EXCHANGE], signal, options)
-        .catch((error: unknown) => {
+      const response = await publishIfRoom(now, current.queues, () =>
+        api.object(request, [vhost, exchange || DEFAULT_EXCHANGE], signal, options).catch((error: unknown) => {
           const failure = changeFailure(error, shownName);
           const { code, what, why } = failure;
           if (code !== "tooLarge" || exchange === "") throw failure;
           // One full queue makes the server reject the publish, although the other queues keep their copies.
           const fix = text("Other queues may have received it. Check them before you publish it again.");
           throw new Failure({ code, what, why, fix, unconfirmed: true });
-        });
+        }),
+      );
       // The row is not read again: the server only counts every 5 s.
       if (response.routed === true) return allDone(text("The message was published to {0}.", shownName), []);
       const failure = new Failure({

@@ -1,11 +1,20 @@
 import { toParentAddress } from "../../../core/address";
-import type { Loss } from "../../../core/contract/edit";
+import type { EditInput, Loss } from "../../../core/contract/edit";
 import { knownLoss, unknownLoss } from "../../../core/edits/edit-plan";
+import { asFailure, Failure } from "../../../core/failure";
 import { count, plural, type Text, text } from "../../../core/text";
 import { invalid, reviewList, Tally } from "../../kit/edits";
 import type { RabbitRequest } from "../allowed";
-import { changeFailure, type QueueTarget, queuesAt, type RabbitEditKind, recounted } from "./context";
-import { withLiveCounts } from "./live-counts";
+import {
+  changeFailure,
+  type QueueTarget,
+  queueAt,
+  queuesAt,
+  type RabbitEditContext,
+  type RabbitEditKind,
+  recounted,
+} from "./context";
+import { useLiveCounts, withLiveCounts } from "./live-counts";
 
 interface Removal {
   readonly request: RabbitRequest;
@@ -23,6 +32,19 @@ interface Removal {
   readonly endsRows?: boolean;
 }
 
+/** A queue that is in use changes before any confirmation, so it could never be purged without this choice. */
+const IF_CHANGED: EditInput = {
+  name: "ifChanged",
+  type: "choice",
+  label: text("If Messages Arrive or Leave Meanwhile"),
+  optional: true,
+  isAdvanced: true,
+  options: [
+    { value: "keep", label: text("Leave the Queue Alone") },
+    { value: "delete", label: text("Delete New Messages Too") },
+  ],
+};
+
 /** The sum of a figure of all queues; undefined if it is unknown for one of them. */
 function sum(
   queues: readonly QueueTarget[],
@@ -32,23 +54,47 @@ function sum(
   return figures.length < queues.length ? undefined : figures.reduce((total, value) => total + value, 0);
 }
 
-function describeLoss(kind: Removal, queues: readonly QueueTarget[]): Loss {
+function describeLoss(kind: Removal, queues: readonly QueueTarget[], deletesNew: boolean): Loss {
   const messages = sum(queues, kind.deletedMessages);
   return messages === undefined
     ? unknownLoss(text("Deletes the messages."), text("RabbitMQ has no statistics for at least one queue."))
     : knownLoss(
         plural(messages, "Deletes 1 message, as last counted.", "Deletes {0} messages, as last counted."),
-        text("Messages that arrived after the count are deleted too."),
+        ...(deletesNew ? [text("Messages that arrived after the count are deleted too.")] : []),
       );
+}
+
+/**
+ * Sends a request unless the queue differs from the plan. Messages cannot be compared without delivering them, so only
+ * the counts are. An equal length hides new messages if as many were consumed, which the statistics show.
+ */
+async function sendIfUnchanged(
+  context: RabbitEditContext,
+  kind: Removal,
+  planned: QueueTarget,
+  send: () => Promise<unknown>,
+): Promise<void> {
+  await useLiveCounts(context, [await queueAt(context, [planned.address])], async ([now = planned]) => {
+    const hasSameMessages =
+      now.ready === 0 || (now.ready === planned.ready && (now.consumed ?? 0) === (planned.consumed ?? 0));
+    const hasNewConsumers = kind.endsRows && (now.consumers ?? 0) > (planned.consumers ?? Number.POSITIVE_INFINITY);
+    if ((hasSameMessages || planned.ready === undefined) && !hasNewConsumers) return send();
+    throw new Failure({
+      code: "changed",
+      what: text("{0} has changed since it was counted, so it was left alone.", planned.shownName),
+      fix: text("Run the command again. If the queue is in use, choose “Delete New Messages Too” under “Options…”."),
+    });
+  });
 }
 
 const allMessages = ({ ready, unacknowledged = 0 }: QueueTarget) =>
   ready === undefined ? undefined : ready + unacknowledged;
 
 const removal = (kind: Removal): RabbitEditKind => ({
-  form: async () => [],
+  form: async () => [IF_CHANGED],
 
-  async draft(context, addresses) {
+  async draft(context, addresses, answers) {
+    const deletesNew = answers.ifChanged === "delete";
     const queues = await withLiveCounts(context, await queuesAt(context, addresses));
     for (const queue of queues) kind.check?.(queue);
     const [first] = queues;
@@ -57,7 +103,8 @@ const removal = (kind: Removal): RabbitEditKind => ({
     return {
       question:
         first && queues.length === 1 ? kind.question(first.shownName) : kind.questionOfMany(count(queues.length)),
-      destroys: describeLoss(kind, queues),
+      destroys: describeLoss(kind, queues, deletesNew),
+      lacksConditionalWrite: !deletesNew,
       sideEffects: [],
       writes: [],
       warnings: kind.listWarnings(queues),
@@ -72,11 +119,17 @@ const removal = (kind: Removal): RabbitEditKind => ({
           signal,
           async (queue) => {
             const { vhost, name, address } = queue;
-            await api.send(kind.request, [vhost, name], signal, { query: kind.query?.(queue) });
+            const send = () =>
+              api
+                .send(kind.request, [vhost, name], signal, { query: deletesNew ? undefined : kind.query?.(queue) })
+                .catch((error: unknown) => {
+                  throw changeFailure(error, queue.shownName);
+                });
+            await (deletesNew ? send() : sendIfUnchanged(context, kind, queue, send));
             context.peeked.forgetPeek(vhost, name);
             tally.change(...(kind.endsRows ? [toParentAddress(address) ?? address] : [address]));
           },
-          (error, { shownName }) => changeFailure(error, shownName),
+          asFailure,
           (left) => kind.notBegun(left.length),
         );
         const counted = kind.endsRows ? undefined : queues.findLast(({ ready }) => ready);

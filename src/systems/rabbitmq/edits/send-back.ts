@@ -19,9 +19,9 @@ import {
   recounted,
   settingsChanged,
 } from "./context";
-import { readSource } from "./limits";
+import { dropsAtMaxLength, readSource } from "./limits";
 import { USER_ID } from "./move";
-import { checkTarget, type Move, possibleLoss } from "./move-checks";
+import { assertNoConversion, checkTarget, type Move, possibleLoss } from "./move-checks";
 import { Mover } from "./mover";
 import { Republisher } from "./republisher";
 import { ReturnChecks } from "./return-checks";
@@ -74,6 +74,7 @@ async function listOrigins({ api, signal }: RabbitEditContext, queue: Queue): Pr
 /** Checks each queue as the target of a move. One that would drop messages does not hold up those of the others. */
 async function checkOrigins(context: RabbitEditContext, queue: Queue, names: readonly string[], renameUserId: boolean) {
   const source = await readSource(context, queue);
+  await assertNoConversion(context, source);
   const origins = new Map<string, Move | Failure>();
   for (const to of names) {
     const origin = await checkTarget(context, source, { to, useOriginalRoute: true, renameUserId }).catch(
@@ -115,6 +116,7 @@ function plan(
         : plural(limit, "Send 1 message back to {1}?", "Send {0} messages back to {1}?", to),
     summary: text("Each leaves {0} for the queue that it came from, and reaches no other.", shownName),
     ...planned.risks,
+    lacksConditionalWrite: [...planned.origins.values()].some((one) => !isFailure(one) && dropsAtMaxLength(one.target)),
     writes: [],
     warnings: [
       ...[...planned.origins].flatMap(([origin, refusal]) =>
