@@ -1,8 +1,9 @@
-import { type ExtensionContext, window, workspace } from "vscode";
+import { type ExtensionContext, env, UIKind, window, workspace } from "vscode";
 import type { ClusterObserverApi } from "./api";
 import type { Address } from "./core/address";
 import { connectionAddress } from "./core/address";
 import type { Answers, Edit } from "./core/contract/edit";
+import { setUserZone } from "./core/input/shown-zones";
 import { noteUnexpected } from "./core/unexpected-errors";
 import { systems } from "./systems/index";
 import { AgentAccess } from "./vscode/agents/agent-access";
@@ -59,6 +60,8 @@ import { watchUncaughtErrors } from "./vscode/uncaught-errors";
 let closeSessions: () => Promise<void> = async () => {};
 
 export function activate(context: ExtensionContext): ClusterObserverApi {
+  // Only a page can tell the zone of a window on another machine.
+  if (env.remoteName !== undefined || env.uiKind === UIKind.Web) setUserZone(undefined);
   context.subscriptions.push(watchUncaughtErrors());
   try {
     return start(context);

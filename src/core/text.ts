@@ -18,6 +18,8 @@ export type Figure =
   | { readonly as: "time"; readonly value: number }
   /** the same as logs write it, for tables: "2026-03-04 14:30:00.250" */
   | { readonly as: "timestamp"; readonly value: number }
+  /** the same with its offset, for a plan: "2026-03-04 14:30:00.250 UTC+09:00" */
+  | { readonly as: "zonedTime"; readonly value: number }
   /** the same to the second, and without the date if that is today: "14:30:00" */
   | { readonly as: "clock"; readonly value: number }
   /** milliseconds since 1970, shown as the time that has passed since */
@@ -102,6 +104,7 @@ export const size = (value: number | bigint): Figure => ({ as: "size", value });
 export const duration = (value: number): Figure => ({ as: "duration", value });
 export const time = (value: number): Figure => ({ as: "time", value });
 export const timestamp = (value: number): Figure => ({ as: "timestamp", value });
+export const zonedTime = (value: number): Figure => ({ as: "zonedTime", value });
 export const clockTime = (value: number): Figure => ({ as: "clock", value });
 export const age = (value: number): Figure => ({ as: "age", value });
 export const shortAge = (value: number): Figure => ({ as: "shortAge", value });
@@ -137,6 +140,8 @@ export interface LocaleContext {
   readonly now: number;
   /** as `Intl` knows it; the machine's own when absent */
   readonly timeZone?: string;
+  /** True if the reader may be in another zone than `timeZone`, so that each time must name it. */
+  readonly namesZone?: boolean;
   /** absent: as the locale writes hours */
   readonly hourCycle?: "h23";
 }
@@ -200,9 +205,11 @@ function renderFigure(figure: Figure, reader: LocaleContext): string {
     case "time":
       return renderTime(figure.value, reader);
     case "timestamp":
-      return renderTimestamp(figure.value, reader.timeZone);
+      return addZone(renderTimestamp(figure.value, reader.timeZone), figure.value, reader);
+    case "zonedTime":
+      return addZone(renderTimestamp(figure.value, reader.timeZone), figure.value, { ...reader, namesZone: true });
     case "clock":
-      return renderClock(figure.value, reader);
+      return addZone(renderClock(figure.value, reader), figure.value, reader);
     case "age":
       return renderAge(figure.value, reader, false);
     case "shortAge":
@@ -255,7 +262,15 @@ function renderExpiry(left: number, translate: Translate): string {
 function renderTime(value: number, reader: LocaleContext): string {
   const date = new Date(value);
   if (Number.isNaN(date.getTime())) return value.toString();
-  return timeFormat(reader).format(date);
+  return addZone(timeFormat(reader).format(date), value, reader);
+}
+
+/** Appends the offset in a form that every field for a time takes. */
+function addZone(written: string, value: number, { timeZone, namesZone }: LocaleContext): string {
+  if (!namesZone || Number.isNaN(new Date(value).getTime())) return written;
+  const create = () => new Intl.DateTimeFormat("en", { timeZone, timeZoneName: "longOffset" });
+  const [offset = ""] = /[+-](?!00:00)[\d:]+$/.exec(getOrCreate(times, `zone ${timeZone}`, create).format(value)) ?? [];
+  return `${written} UTC${offset}`;
 }
 
 function renderTimestamp(value: number, timeZone: string | undefined): string {

@@ -47,6 +47,8 @@ export interface BrowserWorkbench {
   readonly asksForTrust?: boolean;
   /** the display language: `zh-cn` */
   readonly locale?: string;
+  /** the time zone of the browser; default: this machine's, which the extensions always have */
+  readonly timeZone?: string;
   /** the folder of a built extension or a .vsix; default: this project */
   readonly extension?: string;
   /** the folder of a second extension */
@@ -100,6 +102,7 @@ export async function openWorkbench(options: BrowserWorkbench = {}): Promise<Ope
       viewport: options.viewport ?? VIEWPORT,
       deviceScaleFactor: options.scale,
       locale: "en-US",
+      timezoneId: options.timeZone,
       permissions: ["clipboard-read", "clipboard-write"],
     });
     // Playwright closes the browser when the process exits, and only then can the folder be deleted.

@@ -73,7 +73,7 @@ export class SentLog {
 /** Formats a call as a line of a log: `04:05:06.789  1.2 ms  ↑ 31 B  ↓ 1.5 KB  localhost:6379  TYPE ×30  answered`. */
 export function sentLine(call: SentCall, reader: LocaleContext): string {
   const figures = [
-    clockFormat(reader.timeZone).format(call.at),
+    `${clockFormat(reader.timeZone).format(call.at)}${reader.namesZone ? ` ${reader.timeZone}` : ""}`,
     `${call.ms.toFixed(1)} ms`.padStart(11),
     `↑ ${bytes(call.sent, reader)}`.padEnd(11),
     `↓ ${bytes(call.received, reader)}`.padEnd(11),

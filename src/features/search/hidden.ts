@@ -1,4 +1,5 @@
 import type { SearchFilter } from "../../core/contract/search";
+import type { TimeZone } from "../../core/input/time";
 import { parseExpression } from "./expression";
 
 /**
@@ -8,8 +9,9 @@ import { parseExpression } from "./expression";
 export function hiding(
   filter: SearchFilter,
   rules: readonly string[],
+  zone?: TimeZone,
 ): { readonly filter: SearchFilter; hidden(): number } {
-  const conditions = rules.map((rule) => parseExpression(rule));
+  const conditions = rules.map((rule) => parseExpression(rule, zone));
   let hidden = 0;
   if (!conditions.length) return { filter, hidden: () => 0 };
   return {

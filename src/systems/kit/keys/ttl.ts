@@ -1,5 +1,6 @@
 import { DURATION_EXAMPLES, parseDuration } from "../../../core/input/duration";
 import { parseMoment } from "../../../core/input/moment";
+import { findZoneDoubt, getUserZone } from "../../../core/input/shown-zones";
 import { duration, type Text, text } from "../../../core/text";
 import { unusable } from "../edits";
 
@@ -15,8 +16,10 @@ export function parseTtl(typed: string, now = Date.now()): number | "none" | Tex
   const ms = parseDuration(typed, `${DURATION_EXAMPLES}, tomorrow 09:00, none`);
   if (typeof ms === "number") return checked(ms);
   // A bare number could be a duration in another unit, so it is not read as a Unix time.
-  const end = Number.isNaN(Number(typed)) && parseMoment(typed, undefined, now);
+  const end = Number.isNaN(Number(typed)) && parseMoment(typed, getUserZone() ?? "UTC", now);
   if (typeof end !== "number") return ms;
+  const doubt = findZoneDoubt(typed, now);
+  if (doubt) return doubt;
   return end > now ? checked(end - now) : text("That time has passed. For the next day, begin with “tomorrow”.");
 }
 

@@ -1,3 +1,4 @@
+import { getUserZone } from "../../../core/input/shown-zones";
 import { readTypedTime, resolveInstant } from "../../../core/input/time";
 
 const EXPORTED_TIME = /^[1-9]\d{3}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d{1,3})?Z$/;
@@ -16,7 +17,7 @@ export function parseIsoDate(input: string, defaultZone: "utc" | "local"): numbe
   const time = readTypedTime(input.replace(UTC_STRING, "$2 $1, $3").replace(LOCAL_STRING, "$1, $2"));
   if (typeof time !== "object") return undefined;
   const isLocal = defaultZone === "local" && !/^\d{4}-\d\d-\d\d$/.test(input);
-  const instant = resolveInstant(time, isLocal ? undefined : "UTC");
+  const instant = resolveInstant(time, isLocal ? getUserZone() : "UTC");
   return typeof instant === "number" ? instant : undefined;
 }
 

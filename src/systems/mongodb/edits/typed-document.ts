@@ -1,5 +1,6 @@
 import { utf8 } from "../../../core/bytes";
 import type { ValuePreview } from "../../../core/contract/edit";
+import { findZoneDoubt } from "../../../core/input/shown-zones";
 import { size, type Text, text, verbatim } from "../../../core/text";
 import { invalid } from "../../kit/edits";
 import { readBack } from "../../kit/read-back";
@@ -15,10 +16,16 @@ import { childPath, nameList, visitValues } from "./fields";
 export const MAX_DOCUMENT_BYTES = 16 * 1024 * 1024;
 const MAX_BINARY_PREVIEWS = 3;
 export const DBREF_FIELDS = ["$ref", "$id", "$db"];
+/** Unlike `ISODate`, `Date` takes a time of day as local. */
+const LOCAL_DATE = /\bDate\s*\(\s*["']([^"'\n]{1,40}:[^"'\n]{1,40})["']/g;
 
 export function parseContent(content: Uint8Array): ParsedDocument {
   const input = utf8(content);
   if (input === undefined) throw invalid(text("The document is not UTF-8 text. Save it as UTF-8 and try again."));
+  for (const [, typed = ""] of input.matchAll(LOCAL_DATE)) {
+    const doubt = findZoneDoubt(typed, Date.now());
+    if (doubt) throw invalid(doubt);
+  }
   return parseWithLiterals(input);
 }
 

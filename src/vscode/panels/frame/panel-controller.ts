@@ -43,6 +43,8 @@ interface PanelHost {
   /** See `Sessions.allowRetry`. */
   allowRetry(): void;
   reader(timeZone: string | undefined): LocaleContext;
+  /** Learns whether the page shows its times in UTC. */
+  noteUtc?(isInUtc: boolean): void;
   /** Runs an action that may take a while, and reports its failure to the user. */
   attempt(work: () => Promise<void>): void;
   openDocument(address: Address): Promise<void>;
@@ -76,6 +78,7 @@ export class PanelController<S> {
   private wanted: InitialChoices = {};
   /** true if the search that the next webview restores must read again */
   private isReopened = false;
+  /** The zone that the webview has reported. Before that, the host's reader has the window's. */
   private timeZone: string | undefined;
   private ready = false;
   private visibleRows: readonly string[] = [];
@@ -136,11 +139,10 @@ export class PanelController<S> {
 
   /**
    * Reads for a new tab while its page is still loading. The page then asks for the same search, which continues. If
-   * it is in another time zone than this machine, the search starts again.
+   * it is the first to tell the window's time zone, the search may start again.
    */
   readAhead(): void {
     if (this.subscription || this.choices.search || this.choices.paused) return;
-    this.timeZone = Intl.DateTimeFormat().resolvedOptions().timeZone;
     this.subscribe();
     this.receive({ type: "search", query: buildQuery(EVERYTHING, false), isRestored: true });
   }
@@ -234,6 +236,7 @@ export class PanelController<S> {
   }
 
   dispose(): void {
+    this.host.noteUtc?.(false);
     this.end();
     this.stopListening?.();
     this.subscription?.dispose();
@@ -255,6 +258,7 @@ export class PanelController<S> {
     if (this.isReopened) this.choices = { ...this.choices, paused: false };
     else if (this.waitsForRequest) this.choices = { ...this.choices, paused: true };
     this.wanted = {};
+    this.host.noteUtc?.(this.choices.utc);
     this.updateTitle();
     this.frame = this.currentFrame();
     this.host.post({ type: "frame", frame: this.frame, choices: this.choices });
@@ -300,6 +304,7 @@ export class PanelController<S> {
   private choose(choices: Choices): void {
     const before = this.choices;
     this.choices = { ...choices, panel: before.panel };
+    this.host.noteUtc?.(choices.utc);
     this.updateTitle();
     if (!this.ready) return;
     if (choices.intervalMs !== before.intervalMs || choices.paused !== before.paused) {

@@ -1,4 +1,5 @@
 import { commands, type Disposable, l10n, Uri, type WebviewPanel } from "vscode";
+import { setUserZone } from "../../../core/input/shown-zones";
 import type { ToPage } from "../../../webview/panel/protocol/messages";
 import { listenToPage } from "../../command-kit/open-pages";
 import { SECTION } from "../../settings";
@@ -116,6 +117,7 @@ export class PanelTab implements Disposable {
     const message = isCurrent && !this.previews ? undefined : readMessage(value);
     if (message?.type === "ready") {
       this.timeZone = message.timeZone;
+      setUserZone(message.timeZone);
       this.clearPage();
       // After a change of content, the page's saved choices may be those of the previous place.
       if (this.visit > 1) this.wake();

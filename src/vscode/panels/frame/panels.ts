@@ -2,6 +2,7 @@ import { type Disposable, type Tab, TabInputWebview, ViewColumn, type WebviewPan
 import { getOutage } from "../../../connections/connection-state";
 import { describeNotRunning, explainNotRunning } from "../../../connections/outage";
 import { type Address, connectionAddress, formatAddress, parseAddress, shownPath } from "../../../core/address";
+import { notePageInUtc } from "../../../core/input/shown-zones";
 import { features } from "../../../features/features";
 import { connectionLabel, findSystem, labelPath, offering } from "../../../systems/index";
 import type { Choices } from "../../../webview/panel/protocol/messages";
@@ -294,7 +295,8 @@ export class Panels<S> implements Disposable {
         refocus: port.refocus,
         describeNotRunning: () => this.describeNotRunning(connection),
         allowRetry: () => services.observer.allowRetry(),
-        reader: (timeZone) => ({ ...reader(), ...(timeZone ? { timeZone } : {}) }),
+        reader,
+        noteUtc: (isInUtc) => notePageInUtc(port, isInUtc),
         attempt: (work) => void work().catch(report),
         openDocument: (address) => openDocument(toUri(address)),
         askMapping,

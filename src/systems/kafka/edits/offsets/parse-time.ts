@@ -1,10 +1,13 @@
 import type { EditInput } from "../../../../core/contract/edit";
 import { isRelativeTime, parseMoment, TIME_HELP } from "../../../../core/input/moment";
+import { describeUserZone, findZoneDoubt, getUserZone } from "../../../../core/input/shown-zones";
 import { joinSentences, type Text, text } from "../../../../core/text";
 
 /** A timestamp for ListOffsets, where negative numbers have special meanings; or why the input is none. */
 export function parseTime(input: string, now = Date.now()): bigint | Text {
-  const instant = parseMoment(input, undefined, now);
+  const doubt = findZoneDoubt(input, now);
+  if (doubt) return doubt;
+  const instant = parseMoment(input, getUserZone() ?? "UTC", now);
   if (typeof instant !== "number") return input.trim() ? text("“{0}” {1}.", input, instant) : text("Enter a time.");
   // Just after midnight, `23:50` would otherwise skip or delete every record.
   if (instant > now && isRelativeTime(input))
@@ -17,10 +20,7 @@ export const timeInput = (onlyIf: EditInput["onlyIf"]): EditInput => ({
   name: "time",
   type: "text",
   label: text("Time"),
-  help: joinSentences(
-    TIME_HELP,
-    text("The time zone defaults to {0}.", Intl.DateTimeFormat().resolvedOptions().timeZone),
-  ),
+  help: joinSentences(TIME_HELP, describeUserZone()),
   onlyIf,
   check(answer) {
     const time = parseTime(answer.trim());

@@ -2,7 +2,7 @@ import { shown } from "../../../../core/bytes";
 import type { Loss } from "../../../../core/contract/edit";
 import { knownLoss, NO_LOSS, obviousLoss } from "../../../../core/edits/edit-plan";
 import { Failure } from "../../../../core/failure";
-import { count, plural, type Text, text, time } from "../../../../core/text";
+import { count, plural, type Text, text, zonedTime } from "../../../../core/text";
 import { invalid } from "../../../kit/edits";
 import type { TopicCommits } from "../../client/groups";
 import { greater, lesser } from "../../client/offsets";
@@ -167,11 +167,7 @@ export function aimText(aim: ResetTo): Text {
     case "latest":
       return text("To the end of each partition.");
     case "time":
-      return text(
-        "To the first record at or after {0} ({1}), or to the end if there is none.",
-        time(Number(aim.at)),
-        new Date(Number(aim.at)).toISOString(),
-      );
+      return text("To the first record at or after {0}, or to the end if there is none.", zonedTime(Number(aim.at)));
     case "offset":
       return text("To offset {0}.", String(aim.offset));
     case "shift":

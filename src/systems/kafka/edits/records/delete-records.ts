@@ -2,7 +2,7 @@ import type { Address } from "../../../../core/address";
 import type { Answers, EditInput } from "../../../../core/contract/edit";
 import { knownLoss } from "../../../../core/edits/edit-plan";
 import { noUndo } from "../../../../core/edits/undo";
-import { type Text, text, time } from "../../../../core/text";
+import { type Text, text, time, zonedTime } from "../../../../core/text";
 import { portion } from "../../../../core/wording/quantity";
 import { checked, invalid, typed, unusable } from "../../../kit/edits";
 import { needPartition, type Topic } from "../../client/metadata";
@@ -54,12 +54,7 @@ export const recordDeletion: KafkaEditKind = {
       writes: [],
       warnings:
         boundary.before === "time"
-          ? [
-              text(
-                "Each partition is kept from its first record at or after {0}.",
-                new Date(Number(boundary.at)).toISOString(),
-              ),
-            ]
+          ? [text("Each partition is kept from its first record at or after {0}.", zonedTime(Number(boundary.at)))]
           : [],
       detail: [text("Records written from now on are kept.")],
       lacksConditionalWrite: true,

@@ -1,9 +1,11 @@
 // Shows a container's log as a read-only document. Its text is kept in memory until the document is closed.
+
 import { l10n, ProgressLocation, Range, TextEditorRevealType, ViewColumn, window, workspace } from "vscode";
 import type { LogExcerpt } from "../../../../connections/containers/container-log";
 import { listContainers, type Program } from "../../../../core/contract/programs";
 import { Failure } from "../../../../core/failure";
 import { text } from "../../../../core/text";
+import { reader } from "../../../localize";
 import type { FeatureHost } from "../../frame/context";
 
 /** The webview may send anything, so a row must name a known container. */
@@ -30,8 +32,11 @@ export async function showLog(
   editor.revealRange(selection, TextEditorRevealType.InCenter);
 }
 
-/** In this machine's zone. Swedish writes times as ISO 8601 does. */
-const formatTime = (at: number): string => new Date(at).toLocaleTimeString("sv");
+function formatTime(at: number): string {
+  const { timeZone } = reader();
+  // Swedish writes times as ISO 8601 does.
+  return new Date(at).toLocaleTimeString("sv", { timeZone });
+}
 
 /** Returns the text, and the index of the last line before the wanted moment. */
 function formatLog({ lines, linesBefore, lacksEarlier, lacksLater }: LogExcerpt): { content: string; line: number } {

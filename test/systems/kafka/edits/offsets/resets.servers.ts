@@ -100,7 +100,8 @@ describe("the plan of a reset, beside Kafka's own", () => {
   it("names the time without doubt about its zone", async () => {
     const answers = { to: "time", time: "2023-11-15T03:50:00.250+05:30" };
     const plan = await editor.plan("resetOffsets", at("groups", GROUP), answers);
-    assert.match(planned(plan), /To the first record at or after .* \(2023-11-14T22:20:00\.250Z\)/);
+    const [, repeated = ""] = /To the first record at or after (.* UTC\S*), or to the end/.exec(planned(plan)) ?? [];
+    assert.equal(new Date(repeated).toISOString(), "2023-11-14T22:20:00.250Z");
   });
 
   it("refuses a number that is not milliseconds", async () => {

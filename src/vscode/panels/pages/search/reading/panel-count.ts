@@ -25,7 +25,7 @@ export class PanelCount {
     const counter = new Counter(query, conditions);
     this.counter = counter;
     const filter = names ? narrowToNames(counter.filter, names, false) : counter.filter;
-    ({ filter: this.filter, hidden: this.hidden } = hiding(filter, rules));
+    ({ filter: this.filter, hidden: this.hidden } = hiding(filter, rules, conditions.timeZone));
     this.lister = new GroupLister(counter.groups, onListed);
   }
 

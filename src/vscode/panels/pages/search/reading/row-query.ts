@@ -28,7 +28,7 @@ export function compileRowQuery(query: Query, plan: Omit<SearchPlan, "filter">, 
   const compile = () => {
     const own = compileFilter(conditions);
     const all = keys ? narrowToNames(own, keys, !isFiltered) : own;
-    return hiding(count?.group ? narrowToGroup(all, count.by, count.group.id) : all, rules);
+    return hiding(count?.group ? narrowToGroup(all, count.by, count.group.id) : all, rules, query.timeZone);
   };
   return {
     ...compile(),
