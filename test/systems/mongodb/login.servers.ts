@@ -163,11 +163,6 @@ describeMongodb("a MongoDB with users and TLS", () => {
       assert.equal(facts(await session.check(NEVER))["Ignored URL options"], "retrywrites, replcaset"),
     ));
 
-  it("says that it connects directly despite proxyHost", () =>
-    using(open({ url: `${url}?proxyHost=localhost&proxyPort=${server.port}`, user: "ann" }, ann), async (session) =>
-      assert.match(facts(await session.check(NEVER)).Proxy ?? "", /the connection is direct/),
-    ));
-
   describe("behind mongodb+srv://", () => {
     // "127.0.0.1" is within the domain of this name, so the system's resolver is never needed.
     const NAME = "cluster.0.0.1";

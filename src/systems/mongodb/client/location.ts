@@ -1,6 +1,7 @@
 import type { Field, Values } from "../../../core/contract/system";
 import { type Text, text } from "../../../core/text";
 import { LOGIN_IN_URL } from "../../../core/wording/advice";
+import { isTunneled } from "../../kit/connection/route-fields";
 import { type FieldProblem, formatHostPort, type HostPort, parseHostPort } from "../../kit/fields";
 import { urlCompleter } from "../../kit/web-address";
 
@@ -116,6 +117,13 @@ export const urlField = {
   },
   check(values: Values): FieldProblem {
     const location = parseUrl(String(values.url ?? ""));
-    return isLocation(location) ? undefined : { field: "url", why: location };
+    const why = isLocation(location) ? checkProxy(location, isTunneled(values)) : location;
+    return why && { field: "url", why };
   },
 };
+
+/** Refuses a URL whose proxy the connection would bypass. Only the fields choose a route, since consent and secrets depend on them. */
+const checkProxy = ({ options }: Location, hasRoute: boolean): Text | undefined =>
+  options.get("proxyhost") && !hasRoute
+    ? text("names a proxy, which would be bypassed. Set the field “proxy”, such as {0}", "socks5://user@host:1080")
+    : undefined;

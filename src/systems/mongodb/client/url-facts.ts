@@ -16,11 +16,6 @@ const REPLACEMENTS = {
 /** Adds where the connection differs from what its URL or its route suggests. */
 export function withUrlFacts(known: readonly Fact[], location: Location, hasRoute: boolean): readonly Fact[] {
   const facts = [...known];
-  if (location.options.get("proxyhost") && !hasRoute)
-    facts.unshift({
-      label: text("Proxy"),
-      value: text("not used: proxyHost is not supported, so the connection is direct"),
-    });
   if (location.srv && hasRoute) facts.push({ label: verbatim("DNS"), value: LOCAL_LOOKUP });
   const ignored = ignoredOptions(location);
   if (ignored.length) facts.push({ label: text("Ignored URL options"), value: verbatim(shown(ignored.join(", "))) });
