@@ -100,7 +100,7 @@ export class Transfer {
     if (plan.skipsExisting) printWarning("hint", "--replace overwrites existing items.", this.terminal);
     if (isConfirmed) return this.report(await plan.apply(this.showStep, signal, undefined, accepted));
     for (const kind of listKinds(plan.sideLosses))
-      if (!accepted.includes(kind)) printWarning("hint", this.render(adviseOn(kind)), this.terminal);
+      if (!accepted.includes(kind)) printWarning("hint", this.render(adviseOn(kind, plan.sideLosses)), this.terminal);
     printNote(`Nothing was written. Add --yes to write to ${formatAddress(address)}.`, this.terminal);
     return EXIT.complete;
   }

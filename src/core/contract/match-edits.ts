@@ -25,4 +25,6 @@ export interface MatchTest {
   readonly filter: SearchFilter;
   /** False if the name and the `KEY_FACTS` decide the test, so the value need not be read. */
   readonly readsValues: boolean;
+  /** The query in the system's own language that has selected the item. See `SearchRequest.statement`. */
+  readonly statement?: string;
 }

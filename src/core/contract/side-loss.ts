@@ -12,4 +12,13 @@ export interface SideLoss {
   readonly kind: SideLossKind;
   /** Whole sentences, with the figures or names that the prediction rests on. */
   readonly what: Text;
+  /** The words of the choice, if the usual ones of its kind do not fit the system. */
+  readonly choice?: SideLossChoice;
+}
+
+export interface SideLossChoice {
+  /** Adds the outcome to the label of a plan's button. */
+  label(button: Text): Text;
+  /** Says how to accept the loss, and how to avoid it. */
+  readonly fix: Text;
 }

@@ -1,15 +1,8 @@
 // A plain yes accepts what an edit does to its targets. A loss elsewhere needs a choice of its own.
 import type { EditPlan } from "../contract/edit";
-import type { SideLoss, SideLossKind } from "../contract/side-loss";
+import type { SideLoss, SideLossChoice, SideLossKind } from "../contract/side-loss";
 import { Failure } from "../failure";
 import { advise, joinSentences, type Text, text } from "../text";
-
-interface SideLossChoice {
-  /** Adds the outcome to the label of a plan's button. */
-  label(button: Text): Text;
-  /** Says how to accept the loss, and how to avoid it. */
-  readonly fix: Text;
-}
 
 const CHOICES: Readonly<Record<SideLossKind, SideLossChoice>> = {
   evictions: {
@@ -34,11 +27,14 @@ export const listKinds = (losses: readonly SideLoss[] = []): readonly SideLossKi
   ...new Set(losses.map(({ kind }) => kind)),
 ];
 
+const findChoice = (kind: SideLossKind, losses: readonly SideLoss[] = []): SideLossChoice =>
+  losses.find((loss) => loss.kind === kind)?.choice ?? CHOICES[kind];
+
 /** The label of the button that accepts these losses, such as “Import and Evict Other Keys”. */
 export const nameOutcome = (button: Text, losses: readonly SideLoss[] | undefined): Text =>
-  listKinds(losses).reduce((label, kind) => CHOICES[kind].label(label), button);
+  listKinds(losses).reduce((label, kind) => findChoice(kind, losses).label(label), button);
 
-export const adviseOn = (kind: SideLossKind): Text => CHOICES[kind].fix;
+export const adviseOn = (kind: SideLossKind, losses?: readonly SideLoss[]): Text => findChoice(kind, losses).fix;
 
 /** Gives a plan the user's choice. Call it only after the user has chosen these kinds by name. */
 export const acceptSideLosses = (plan: EditPlan, kinds: readonly SideLossKind[]): EditPlan => ({
@@ -54,6 +50,8 @@ export function requireAccepted(losses: readonly SideLoss[] = [], accepted: read
     code: "forbidden",
     what: text("Nothing was changed, because other data would be lost."),
     why: refused.map(({ what }) => what).reduce(joinSentences),
-    fix: listKinds(refused).map(adviseOn).reduce(joinSentences),
+    fix: listKinds(refused)
+      .map((kind) => adviseOn(kind, refused))
+      .reduce(joinSentences),
   });
 }

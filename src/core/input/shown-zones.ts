@@ -35,7 +35,7 @@ export function findZoneDoubt(typed: string, now: number): Text | undefined {
   if (new Set(instants).size < 2) return undefined;
   return userZone === undefined
     ? text(
-        "“{0}” has no time zone, and that of this window is known only once it has shown a page. Add one, such as Z or +09:00.",
+        "“{0}” has no time zone, and this window's is not known yet. Add one, such as Z or +09:00, or first open any page.",
         typed,
       )
     : text(

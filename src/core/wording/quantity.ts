@@ -9,6 +9,7 @@ const NOUNS = {
   fields: (n) => plural(n, "1 field", "{0} fields"),
   files: (n) => plural(n, "1 file", "{0} files"),
   groups: (n) => plural(n, "1 group", "{0} groups"),
+  indexes: (n) => plural(n, "1 index", "{0} indexes"),
   keys: (n) => plural(n, "1 key", "{0} keys"),
   messages: (n) => plural(n, "1 message", "{0} messages"),
   offsets: (n) => plural(n, "1 offset", "{0} offsets"),

@@ -83,8 +83,17 @@ const LOOKING: ReadonlyMap<string, Rule> = new Map<string, Rule>([
   ["serverStatus", { fields: ["locks", "metrics", "tcmalloc", "wiredTiger"] }],
 ]);
 
-/** Commands whose statements each change one document. */
+/** The options with which an import or a restore may create a collection or a view. */
+export const COLLECTION_OPTIONS: readonly string[] = [
+  ...["capped", "size", "max", "validator", "validationLevel", "validationAction", "collation", "timeseries"],
+  ...["expireAfterSeconds", "clusteredIndex", "changeStreamPreAndPostImages", "storageEngine", "indexOptionDefaults"],
+  ...["viewOn", "pipeline"],
+];
+
+/** Commands that add a collection or an index, and those whose statements each change one document. */
 const EDITING: ReadonlyMap<string, Rule> = new Map<string, Rule>([
+  ["create", { fields: [...COLLECTION_OPTIONS, "maxTimeMS", "writeConcern"] }],
+  ["createIndexes", { fields: ["indexes", "maxTimeMS", "writeConcern"] }],
   [
     "delete",
     {

@@ -1,21 +1,35 @@
 import type { Address } from "../../../core/address";
+import type { MatchTest } from "../../../core/contract/match-edits";
 import { knownLoss } from "../../../core/edits/edit-plan";
 import { Failure, isFailure } from "../../../core/failure";
-import { count, plural, size, text } from "../../../core/text";
+import { count, plural, size, type Text, text } from "../../../core/text";
+import { listFirstNames, MAX_NAMES } from "../../../core/wording/abbreviate-names";
 import { portion } from "../../../core/wording/quantity";
 import { invalid, reviewNames, Tally } from "../../kit/edits";
 import { stringValue } from "../bson/write";
 import { noDocument, requireId } from "../documents/documents";
 import { type DocumentTarget, fullName, isDocument, parseTarget } from "../tree/target";
-import { assertSame, assertStored, findUnique, type MongodbEditKind, shownId, unchanged } from "./changes";
+import {
+  assertSame,
+  assertStored,
+  findUnique,
+  type MongodbEditContext,
+  type MongodbEditKind,
+  shownId,
+  unchanged,
+} from "./changes";
 import { dependentEffects } from "./conventions";
+import { type ReadDocument, selectMatching } from "./recheck";
 import { sendWrite } from "./send-write";
 
 /** documents at a time: each is read first, and only deleted if it is still the same */
 const MAX_DOCUMENTS = 1_000;
 
-/** Deletes the selected documents, one by one. */
-export const deletion: MongodbEditKind = {
+/**
+ * Deletes the selected documents, one by one.
+ * @param test The search that has listed them. A document that no longer meets it stays.
+ */
+export const createDeletion = (test?: MatchTest): MongodbEditKind => ({
   async form() {
     return [];
   },
@@ -23,16 +37,11 @@ export const deletion: MongodbEditKind = {
   async draft(context, addresses) {
     if (addresses.length > MAX_DOCUMENTS)
       throw invalid(text("At most {0} documents can be deleted at a time.", count(MAX_DOCUMENTS)));
-    const documents: { address: Address; target: DocumentTarget; document: Buffer }[] = [];
-    for (const chosen of addresses) {
-      const address = { ...chosen, part: undefined };
-      const target = parseTarget(address);
-      if (!isDocument(target)) throw invalid(text("Choose documents only."));
-      await assertStored(context, target);
-      const document = await findUnique(context, target);
-      if (!document) throw noDocument(target, requireId(target));
-      documents.push({ address, target, document });
-    }
+    const selected = await readSelected(context, addresses);
+    const documents = test ? await selectMatching(context, selected, test) : selected;
+    const unmatched = describeUnmatched(selected.filter((one) => !documents.includes(one)));
+    if (unmatched[0] && !documents.length)
+      throw new Failure({ code: "changed", what: unmatched[0], fix: text("Search again.") });
     const [first, other] = documents;
     if (!first) throw invalid(text("Choose documents only."));
     const names = documents.map(({ target }) => `${fullName(target)}  ${shownId(target)}`);
@@ -51,12 +60,17 @@ export const deletion: MongodbEditKind = {
         documents.map(({ document }) => document),
       ),
       writes: [],
-      warnings: [...(other ? [] : [text("Collection: {0}.", fullName(first.target))]), text("This cannot be undone.")],
+      warnings: [
+        ...unmatched,
+        ...(other ? [] : [text("Collection: {0}.", fullName(first.target))]),
+        text("This cannot be undone."),
+      ],
       detail: [text("Documents that change in the meantime are not deleted.")],
       button: text("Delete"),
       review: reviewNames(text("Documents to delete"), names),
       async run(context) {
         const tally = new Tally();
+        tally.warn(...unmatched);
         await tally.each(
           documents,
           context.signal,
@@ -77,7 +91,40 @@ export const deletion: MongodbEditKind = {
       },
     };
   },
-};
+});
+
+async function readSelected(
+  context: MongodbEditContext,
+  addresses: readonly Address[],
+): Promise<readonly ReadDocument[]> {
+  const documents: ReadDocument[] = [];
+  for (const chosen of addresses) {
+    const address = { ...chosen, part: undefined };
+    const target = parseTarget(address);
+    if (!isDocument(target)) throw invalid(text("Choose documents only."));
+    await assertStored(context, target);
+    const document = await findUnique(context, target);
+    if (!document) throw noDocument(target, requireId(target));
+    documents.push({ address, target, document });
+  }
+  return documents;
+}
+
+function describeUnmatched(documents: readonly ReadDocument[]): readonly Text[] {
+  if (!documents.length) return [];
+  const names = listFirstNames(
+    documents.slice(0, MAX_NAMES).map(({ target }) => shownId(target)),
+    documents.length,
+  );
+  return [
+    plural(
+      documents.length,
+      "1 document no longer matches the search, and stays: {1}.",
+      "{0} documents no longer match the search, and stay: {1}.",
+      names,
+    ),
+  ];
+}
 
 function notDeleted(failure: unknown, target: DocumentTarget): Failure {
   if (!isFailure(failure)) throw failure;

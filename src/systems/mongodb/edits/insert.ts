@@ -1,4 +1,7 @@
 import { type Address, child } from "../../../core/address";
+import type { Loss } from "../../../core/contract/edit";
+import type { SideLoss } from "../../../core/contract/side-loss";
+import { requireAccepted } from "../../../core/edits/side-losses";
 import { Failure } from "../../../core/failure";
 import { plural, text, verbatim } from "../../../core/text";
 import { allDone, invalid, missing, requiredContent } from "../../kit/edits";
@@ -19,8 +22,9 @@ import {
 import { findUnique, type MongodbEditContext, type MongodbEditKind, shownId } from "./changes";
 import { compareWithNeighbors, readNeighbors } from "./conventions";
 import { keepTypes } from "./keep-types";
-import { type CollectionInfo, collectionInfo, evictionLoss, expiryEffects, orDenied } from "./retention";
+import { type CollectionInfo, collectionInfo, evictionLoss, orDenied, predictExpiry } from "./retention";
 import { sendWrite } from "./send-write";
+import { EVICTION } from "./side-losses";
 import { checkDocument, parseContent } from "./typed-document";
 
 export const insertion: MongodbEditKind = {
@@ -59,28 +63,34 @@ export const insertion: MongodbEditKind = {
       return evictionLoss(context, target, info, document);
     };
     const destroys = await inspect(context);
+    const expiry = await predictExpiry(context, target, document);
     return {
       question: text("Insert a document into {0}?", fullName(target)),
       destroys,
-      sideEffects: [...unusual, ...(await expiryEffects(context, target, document)), ...checked.sideEffects],
+      sideLosses: [...listEvictions(destroys), ...expiry.sideLosses],
+      sideEffects: [...unusual, ...expiry.sideEffects, ...checked.sideEffects],
       writes: [{ label: text("Document"), text: formatJson(document) }, ...checked.writes],
       detail: [
         text("Its _id: {0}", verbatim(name)),
         plural(readElements(document).length, "It has 1 field.", "It has {0} fields."),
       ],
       button: text("Insert"),
-      async run(context) {
-        if ((await inspect(context)).kind !== "nothing" && destroys.kind === "nothing")
+      async run(context, _progress, _copy, accepted) {
+        const loss = await inspect(context);
+        if (loss.kind !== "nothing" && destroys.kind === "nothing")
           throw new Failure({
             code: "changed",
             what: text("{0} may be capped now, so nothing was inserted.", fullName(target)),
           });
+        if (destroys.kind === "unknown") requireAccepted(listEvictions(loss), accepted);
         await sendWrite(context, inserted, { insert: stringValue(target.collection), documents: [document] });
         return allDone(text("The document {0} was inserted.", name), [address], reveal);
       },
     };
   },
 };
+
+const listEvictions = (loss: Loss): readonly SideLoss[] => (loss.kind === "known" ? [EVICTION] : []);
 
 /** Another shard would accept the same `_id`, and then neither document could be addressed. */
 async function assertIdUnused(

@@ -27,7 +27,7 @@ export const EDITS_OF_MONGODB: readonly Edit[] = [
     title: text("Delete…"),
     on: ["mongodb.document"],
     many: true,
-    // Only checked rows: a deletion compares each document with its plan, and not with the query.
+    // Only checked rows, since there is no Undo.
     onMatches: {
       accepts: (match) => isDocument(parseTarget(match)),
       one: text("Delete 1 Document…"),

@@ -1,11 +1,13 @@
 import type { Loss } from "../../../core/contract/edit";
+import type { SideLoss } from "../../../core/contract/side-loss";
 import { knownLoss, ONLY_ADDS, unknownLoss } from "../../../core/edits/edit-plan";
 import { hasCode, isFailure, orNothing } from "../../../core/failure";
-import { plural, size, type Text, text } from "../../../core/text";
+import { plural, size, type Text, text, zonedTime } from "../../../core/text";
 import { documentIn, isTrue, numberIn, readElements, TYPE, textIn, valueAt } from "../bson/elements";
 import type { CollectionTarget } from "../tree/target";
 import type { MongodbEditContext } from "./changes";
 import { childPath, visitValues } from "./fields";
+import { toExpiry } from "./side-losses";
 
 /** For `catch`: a user may be allowed to write to a collection, but not to inspect it. */
 export function orDenied(error: unknown): "denied" {
@@ -54,34 +56,45 @@ export async function evictionLoss(
       );
 }
 
+export interface Expiry {
+  readonly sideEffects: readonly Text[];
+  /** Set if the document is deleted at once. */
+  readonly sideLosses: readonly SideLoss[];
+}
+
 /**
  * When TTL indexes, or the TTL of a time series or clustered collection, delete the document.
  * @param before the stored document: an expiry that stays the same is not reported
  */
-export async function expiryEffects(
+export async function predictExpiry(
   context: MongodbEditContext,
   target: CollectionTarget,
   document: Buffer,
   before?: Buffer,
-): Promise<readonly Text[]> {
+): Promise<Expiry> {
   const [dates, oldDates] = [earliestDates(document), before && earliestDates(before)];
-  if (!dates.size) return [];
+  const [sideEffects, sideLosses]: [Text[], SideLoss[]] = [[], []];
+  if (!dates.size) return { sideEffects, sideLosses };
   const indexes = await context.queries.indexes(target, context.signal).catch(orNothing).catch(orDenied);
   if (indexes === "denied")
-    return [text("Your user is not authorized to check whether a TTL index deletes this document.")];
-  return listTtlRules(indexes ?? [], await collectionInfo(context, target)).flatMap(({ path, seconds, isPartial }) => {
+    return {
+      sideEffects: [text("Your user is not authorized to check whether a TTL index deletes this document.")],
+      sideLosses,
+    };
+  for (const { path, seconds, isPartial } of listTtlRules(indexes ?? [], await collectionInfo(context, target))) {
     const date = dates.get(path);
-    if (date === undefined) return [];
-    const expiry = new Date(date + seconds * 1_000);
-    const when =
-      date + seconds * 1_000 <= Date.now()
-        ? text("it has already expired")
-        : text("it expires at {0}", expiry.toJSON() ?? "∞");
     // A change of any field can make a document match a partial index.
-    if (isPartial)
-      return [text("The TTL on {0} deletes this document if it matches the index's filter: {1}.", path, when)];
-    return date === oldDates?.get(path) ? [] : [text("The TTL on {0} deletes this document: {1}.", path, when)];
-  });
+    if (date === undefined || (!isPartial && date === oldDates?.get(path))) continue;
+    const expiresAt = date + seconds * 1_000;
+    const hasExpired = expiresAt <= Date.now();
+    const when = hasExpired ? text("it has already expired") : text("it expires at {0}", zonedTime(expiresAt));
+    const sentence = isPartial
+      ? text("The TTL on {0} deletes this document if it matches the index's filter: {1}.", path, when)
+      : text("The TTL on {0} deletes this document: {1}.", path, when);
+    if (hasExpired) sideLosses.push(toExpiry(sentence));
+    else sideEffects.push(sentence);
+  }
+  return { sideEffects, sideLosses };
 }
 
 /** The server deletes a document this many seconds after the date at a path. */

@@ -17,7 +17,7 @@ import {
 import { compareWithNeighbors, dependentEffects, readNeighbors } from "./conventions";
 import { differences } from "./differences";
 import { keepTypes } from "./keep-types";
-import { expiryEffects } from "./retention";
+import { predictExpiry } from "./retention";
 import { sendWrite } from "./send-write";
 import { checkDocument, parseContent } from "./typed-document";
 
@@ -40,16 +40,18 @@ export async function savePlan(
     throw invalid(text("The _id of a document cannot be changed."), text("Use “New Document…” to create another one."));
   }
   const unusual = compareWithNeighbors(after, await readNeighbors(context, target), before);
+  const expiry = await predictExpiry(context, target, after, before);
   const name = shownId(target);
   const { destroys, writes } = differences(before, after);
   const isSame = destroys.kind === "nothing" && !writes.length;
   return {
     question: text("Save the document {0}?", name),
     destroys,
+    sideLosses: expiry.sideLosses,
     sideEffects: [
       ...dependentEffects(target, [before]),
       ...unusual,
-      ...(await expiryEffects(context, target, after, before)),
+      ...expiry.sideEffects,
       ...typeChanges,
       ...checked.sideEffects,
     ],

@@ -48,3 +48,9 @@ export function writeFailure(error: unknown, name: string): Failure {
 /** Failures are logged, and many server errors quote the command or the document. */
 const withoutDocument = (why: Text | undefined): Text | undefined =>
   why && "verbatim" in why ? verbatim(why.verbatim.replace(/[{["].*/s, "…")) : why;
+
+export function findConcernFailure(response: Buffer, collection: string): Failure | undefined {
+  const error = documentIn(valueAt(response, "writeConcernError"));
+  const what = text("Changes to {0} were written, but not confirmed by the replica set.", collection);
+  return error && new Failure({ code: "unavailable", what, why: serverWords(textIn(valueAt(error, "errmsg"))) });
+}

@@ -2,12 +2,12 @@ import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { EditSource } from "../../../core/contract/edit";
 import type { Access } from "../../../core/contract/system";
 import { UNDECODED } from "../../kit/decoded-value";
-import { editSource } from "../../kit/edits";
+import { type EditSourceOptions, editSource } from "../../kit/edits";
 import { allowEdits, allowLooking } from "../allowed";
 import { Client, type ClientOptions } from "../client/client";
 import { Queries } from "../client/queries";
 import type { MongodbEditContext, MongodbEditKind } from "./changes";
-import { deletion } from "./delete";
+import { createDeletion } from "./delete";
 import { documentEditor } from "./draft";
 import { identifyDeployment } from "./identity";
 import { insertion } from "./insert";
@@ -18,7 +18,7 @@ import { parseWriteConcern } from "./write-concern";
 export const KINDS: Readonly<Record<string, MongodbEditKind>> = {
   insertDocument: insertion,
   cloneDocument: insertion,
-  deleteDocument: deletion,
+  deleteDocument: createDeletion(),
 };
 
 /** Planning uses the session's own connections. Applying opens another one, to the primary, which alone may send changes. */
@@ -31,7 +31,7 @@ export function mongodbEdits(
 ): EditSource {
   // An import or a restore plans for long, and must not decide by a secondary that is behind.
   const atPrimary = (context: MongodbEditContext) => ({ ...context, queries: primary.withDeadlines() });
-  return editSource({
+  const declared: EditSourceOptions<MongodbEditContext> = {
     system: "MongoDB",
     access,
     decoder,
@@ -60,5 +60,9 @@ export function mongodbEdits(
         draftRestore: (context, input) => draftRestore(atPrimary(context), input),
       };
     },
-  });
+  };
+  return {
+    ...editSource(declared),
+    ifMatching: (test) => editSource({ ...declared, kinds: { deleteDocument: createDeletion(test) } }),
+  };
 }

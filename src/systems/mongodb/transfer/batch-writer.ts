@@ -3,21 +3,21 @@ import type { EditOutcome, EditStep } from "../../../core/contract/edit";
 import { throwIfAborted } from "../../../core/deadline";
 import { Failure, isFailure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
+import { listFirstNames, MAX_NAMES } from "../../../core/wording/abbreviate-names";
 import { portion, quantity } from "../../../core/wording/quantity";
 import { endsAll, Meter, Tally } from "../../kit/edits";
-import { serverWords } from "../../kit/network-failure";
 import { digestValue } from "../../kit/transfer/digest-map";
 import type { NumberList } from "../../kit/transfer/number-list";
-import { documentIn, documentsIn, isTrue, numberIn, textIn, valueAt } from "../bson/elements";
-import { encodeDocument, stringValue } from "../bson/write";
+import { documentsIn, isTrue, numberIn, valueAt } from "../bson/elements";
+import { encodeDocument, type Fields, stringValue } from "../bson/write";
 import { toFailure } from "../client/failures";
-import { equalsDocument, type MongodbEditContext } from "../edits/changes";
+import { equalsDocument, type MongodbEditContext, unchanged } from "../edits/changes";
 import { collectionInfo } from "../edits/retention";
-import { writeFailure } from "../edits/send-write";
+import { findConcernFailure, writeFailure } from "../edits/send-write";
 import { MAX_DOCUMENT_BYTES } from "../edits/typed-document";
 import type { Destination } from "./destination";
 import { findStored } from "./find-stored";
-import type { InputDocument } from "./read-documents";
+import { type InputDocument, showKey } from "./read-documents";
 import { mayBeInserted, Rejections } from "./rejections";
 
 /** What a plan does with a document, unless it has the positive `digestValue` of the stored one that may be replaced. */
@@ -56,6 +56,10 @@ export class BatchWriter {
   private readonly rejections = new Rejections();
   private readonly checked = new Set<Destination>();
   private readonly meter: Meter;
+  private readonly tally = new Tally();
+  private readonly created: Text[] = [];
+  /** The names of the first documents that another client has changed. */
+  private readonly kept: string[] = [];
 
   constructor(
     private readonly context: MongodbEditContext,
@@ -70,10 +74,9 @@ export class BatchWriter {
    * @param advice how to continue an import after a stop. A restore has none, and no lines to name.
    */
   async run(changed: readonly Address[], advice: Text | undefined, work: () => Promise<void>): Promise<EditOutcome> {
-    const tally = new Tally();
-    const { counts, total } = this;
+    const { counts, total, tally } = this;
     try {
-      if (total) await work();
+      await work();
     } catch (error) {
       if (!isFailure(error)) throw error;
       this.isStopped = true;
@@ -85,7 +88,11 @@ export class BatchWriter {
     if (this.hasWritten) tally.change(...changed);
     tally.leave(
       ...say(counts.changed, (documents) =>
-        text("Kept {0} that another client changed after the plan was made.", documents),
+        text(
+          "Kept {0} that another client changed after the plan was made: {1}.",
+          documents,
+          listFirstNames(this.kept, counts.changed),
+        ),
       ),
       ...say(this.takenOut.size, (documents) =>
         text("Deleted {0} to insert the saved version, which may be missing now.", documents),
@@ -95,11 +102,23 @@ export class BatchWriter {
       ...(this.isStopped && advice ? [advice] : []),
     );
     return tally.outcome([
+      ...this.created,
       ...say(counts.insert, (documents) => text("Added {0}.", documents)),
       ...say(counts.update, (documents) => text("Replaced {0}.", documents)),
       ...say(counts.delete, (documents) => text("Deleted {0}.", documents)),
       ...say(counts.same, (documents) => text("No change was needed any more for {0}.", documents)),
     ]);
+  }
+
+  async createCollection({ additions }: Destination): Promise<void> {
+    this.hasWritten ||= additions.isPending;
+    this.created.push(...(await additions.createCollection(this.context, this.tally)));
+  }
+
+  /** @param needsEmpty True if the plan saw no documents, and so has not said what the indexes do to any. */
+  async createIndexes({ additions }: Destination, needsEmpty: boolean): Promise<void> {
+    if (needsEmpty) await additions.keepIndexesOutIfFilled(this.context, this.tally);
+    this.created.push(...(await additions.createIndexes(this.context, this.tally)));
   }
 
   /** @param decisions of the plan, by the index of a document */
@@ -113,11 +132,13 @@ export class BatchWriter {
         if (stored) this.takenOut.delete(index);
         if (!stored) inserts.push({ item, bytes: document });
         else if (stored.equals(document)) this.counts.same++;
-        else if (digestValue(stored) !== decisions.get(index)) this.counts.changed++;
-        else updates.push({ item, bytes: encodeDocument({ q: matchVersion(item, stored), u: document }) });
+        else if (digestValue(stored) !== decisions.get(index)) this.keep(item);
+        else updates.push({ item, bytes: encodeDocument({ ...matchVersion(destination, item, stored), u: document }) });
       }
-      for await (const sent of this.sendAll(destination, "update", updates)) this.count(destination, "update", sent);
-      for await (const sent of this.sendAll(destination, "insert", inserts)) this.count(destination, "insert", sent);
+      for await (const sent of this.sendAll(destination, "update", updates))
+        await this.count(destination, "update", sent);
+      for await (const sent of this.sendAll(destination, "insert", inserts))
+        await this.count(destination, "insert", sent);
     }
     this.showProgress(documents.length);
   }
@@ -126,9 +147,9 @@ export class BatchWriter {
     for await (const pairs of findStored(this.context, destination.name, documents)) {
       for (const [item, stored] of pairs)
         if (!stored) this.counts.same++;
-        else if (!stored.equals(item.document)) this.counts.changed++;
-      for await (const sent of this.sendAll(destination, "delete", toDeletes(pairs)))
-        this.count(destination, "delete", sent);
+        else if (!stored.equals(item.document)) this.keep(item);
+      for await (const sent of this.sendAll(destination, "delete", toDeletes(destination, pairs)))
+        await this.count(destination, "delete", sent);
     }
     this.showProgress(documents.length);
   }
@@ -143,7 +164,7 @@ export class BatchWriter {
     findBlocked: (version: InputDocument) => number,
   ): Promise<void> {
     for await (const pairs of findStored(this.context, destination.name, versions)) {
-      const deletes = toDeletes(pairs);
+      const deletes = toDeletes(destination, pairs);
       for (const { item } of deletes) this.takenOut.add(findBlocked(item));
       for await (const { rejected } of this.sendAll(destination, "delete", deletes))
         for (const { item } of rejected.keys()) this.takenOut.delete(findBlocked(item));
@@ -161,7 +182,20 @@ export class BatchWriter {
       for (const one of statements) if (!rejected.has(one)) this.takenOut.delete(findBlocked(one.item));
   }
 
-  private count({ title }: Destination, command: Command, { statements, applied, rejected }: Sent): void {
+  private keep({ key }: InputDocument): void {
+    this.counts.changed++;
+    this.name(key);
+  }
+
+  private name(key: string): void {
+    if (this.kept.length < MAX_NAMES) this.kept.push(showKey(key));
+  }
+
+  private async count(
+    { title, name }: Destination,
+    command: Command,
+    { statements, applied, rejected }: Sent,
+  ): Promise<void> {
     const { counts, blocked, takenOut } = this;
     for (const [{ item }, { error, failure }] of rejected)
       if (blocked && command === "update" && mayBeInserted(error)) blocked.add(item.index);
@@ -173,7 +207,14 @@ export class BatchWriter {
     const replacing = inserted.filter(({ item }) => takenOut.delete(item.index)).length;
     counts.update += replacing;
     counts[command] += applied - replacing;
-    counts.changed += Math.max(0, statements.length - applied - rejected.size);
+    const unmatched = statements.length - applied - rejected.size;
+    if (unmatched <= 0) return;
+    counts.changed += unmatched;
+    // The response has only their number.
+    const sent = statements.flatMap((one) => (rejected.has(one) ? [] : one.item));
+    for await (const pairs of findStored(this.context, name, sent))
+      for (const [{ key, document }, stored] of pairs)
+        if (command === "delete" ? stored : !stored?.equals(document)) this.name(key);
   }
 
   private get handled(): number {
@@ -252,19 +293,20 @@ export class BatchWriter {
 }
 
 /** Deletes the documents that are stored as the plan saw them. */
-const toDeletes = (pairs: readonly (readonly [InputDocument, stored?: Buffer])[]): readonly Statement[] =>
+const toDeletes = (
+  destination: Destination,
+  pairs: readonly (readonly [InputDocument, stored?: Buffer])[],
+): readonly Statement[] =>
   pairs.flatMap(([item, stored]) =>
-    stored?.equals(item.document) ? { item, bytes: encodeDocument({ q: matchVersion(item, stored), limit: 1 }) } : [],
+    stored?.equals(item.document)
+      ? { item, bytes: encodeDocument({ ...matchVersion(destination, item, stored), limit: 1 }) }
+      : [],
   );
 
-/** If both versions do not fit into one command, only the comparison just before protects the stored one. */
-const matchVersion = ({ id, document }: InputDocument, stored: Buffer) => ({
-  _id: { $eq: id },
-  $expr: stored.length + document.length < MAX_DOCUMENT_BYTES ? equalsDocument(stored) : undefined,
-});
-
-function findConcernFailure(response: Buffer, collection: string): Failure | undefined {
-  const error = documentIn(valueAt(response, "writeConcernError"));
-  const what = text("Changes to {0} were written, but not confirmed by the replica set.", collection);
-  return error && new Failure({ code: "unavailable", what, why: serverWords(textIn(valueAt(error, "errmsg"))) });
+function matchVersion({ hasCollation }: Destination, { id, document }: InputDocument, stored: Buffer): Fields {
+  if (!canCompare(stored, document)) return { q: { _id: { $eq: id } } };
+  return hasCollation ? unchanged(stored) : { q: { _id: { $eq: id }, $expr: equalsDocument(stored) } };
 }
+
+/** If both versions do not fit into one command, only the comparison just before protects the stored one. */
+const canCompare = (stored: Buffer, written: Buffer): boolean => stored.length + written.length < MAX_DOCUMENT_BYTES;

@@ -1,5 +1,5 @@
 import { child } from "../../../core/address";
-import { showBeginning, shown } from "../../../core/bytes";
+import { shown } from "../../../core/bytes";
 import type { RestoreInput } from "../../../core/contract/restore";
 import type { ImportInput } from "../../../core/contract/transfer";
 import { Differences, type RestoreAction } from "../../../core/edits/restore-groups";
@@ -9,16 +9,16 @@ import { DigestMap, digestValue } from "../../kit/transfer/digest-map";
 import { NumberList } from "../../kit/transfer/number-list";
 import type { MongodbEditContext } from "../edits/changes";
 import { ADD, SKIP } from "./batch-writer";
+import { nameIndex } from "./definition";
 import type { Destination } from "./destination";
 import type { Destinations } from "./destinations";
-import { type InputDocument, type ReadOptions, readDocuments } from "./read-documents";
+import { type InputDocument, type ReadOptions, readDocuments, showKey } from "./read-documents";
 
 /** In place of a partner: the current document is to be deleted. */
 export const DELETED = -1;
 /** In place of a partner: the current document stays as it is. */
 export const UNCHANGED = -2;
 
-const MAX_NAME_BYTES = 200;
 /** Small batches die young, which keeps the heap small. */
 const BATCH_SIZE = 200;
 
@@ -32,6 +32,8 @@ export interface Comparison {
   readonly unrestorable: readonly Destination[];
   /** The number of documents that would be deleted if the checkpoint were complete. */
   readonly kept: number;
+  /** The collections that are not left out, among those whose options or indexes differ. */
+  readonly included: readonly Destination[];
 }
 
 /** Decides on each document, and notes the planned changes in `destinations`. */
@@ -43,6 +45,7 @@ export async function compareExports(
   const pairing = await pairDocuments(context, input, destinations);
   const { decisions, partners } = pairing;
   const planner = new RestorePlanner(input, pairing);
+  const included = destinations.all.filter((destination) => planner.planAdditions(destination));
   const isChanged = (index: number) => partners.get(index) !== UNCHANGED;
   for await (const { destination, documents } of readExport(context, input.current, destinations, isChanged))
     for (const item of documents) planner.planRemoval(destination, item);
@@ -50,7 +53,7 @@ export async function compareExports(
   for await (const { destination, documents } of readExport(context, input.saved, destinations, isWritten))
     for (const item of documents) planner.planWrite(destination, item);
   const unrestorable = planner.noteUnrestorable();
-  return { differences: planner.differences, decisions, partners, unrestorable, kept: planner.kept };
+  return { differences: planner.differences, decisions, partners, unrestorable, kept: planner.kept, included };
 }
 
 interface Pairing extends Pick<Comparison, "decisions" | "partners"> {
@@ -70,6 +73,19 @@ class RestorePlanner {
     private readonly input: RestoreInput,
     private readonly pairing: Pairing,
   ) {}
+
+  /** Notes the collection or the indexes that are missing. Returns false if there is nothing to do or to say about them. */
+  planAdditions(destination: Destination): boolean {
+    const { additions, difference, title } = destination;
+    const { hasOtherOptions, others = [] } = difference ?? {};
+    if (!additions.isPending && !hasOtherOptions && !others.length) return false;
+    const group = this.findGroup(destination);
+    if (additions.missing) this.differences.add(group, "add", "collections", () => ({ name: title }));
+    for (const index of additions.indexes)
+      this.differences.add(group, "add", "indexes", () => ({ name: nameIndex(index) }));
+    if (group.isLeftOut) additions.cancel();
+    return !group.isLeftOut;
+  }
 
   /** Decides on a current document that the checkpoint lacks, or has in another state. */
   planRemoval(destination: Destination, item: InputDocument): void {
@@ -113,15 +129,16 @@ class RestorePlanner {
   }
 
   /** Returns whether the restore includes the document. */
-  private addDifference(destination: Destination, action: RestoreAction, { key }: InputDocument): boolean {
+  private addDifference(destination: Destination, action: RestoreAction, { key, document }: InputDocument): boolean {
     if (!this.isRestorable(destination)) return false;
     const id = Buffer.from(key, "latin1");
-    const describe = () => ({ name: showBeginning(id, MAX_NAME_BYTES) });
+    const describe = () => ({ name: showKey(key), version: digestValue(document) });
     return this.differences.add(this.findGroup(destination, id), action, "documents", describe);
   }
 
   private isRestorable(destination: Destination): boolean {
-    return destination.type === "collection" && !destination.isInternal && !this.pairing.ambiguous.has(destination);
+    const { type, isRecreated, isInternal } = destination;
+    return (type === "collection" || isRecreated) && !isInternal && !this.pairing.ambiguous.has(destination);
   }
 
   private findGroup({ name: { db, collection } }: Destination, ...id: readonly Buffer[]) {
@@ -149,7 +166,13 @@ async function pairDocuments(
   const balances = new Map<Destination, number>();
   const weigh = (destination: Destination, digest: number) =>
     balances.set(destination, ((balances.get(destination) ?? 0) + digest) % 2 ** 50);
-  for await (const { destination, documents } of readExport(context, saved, destinations))
+  for await (const { destination, documents } of readExport(
+    context,
+    saved,
+    destinations,
+    undefined,
+    destinations.define,
+  ))
     for (const { key, index, document } of documents) {
       if (indexes.set(`${destination.title}\0${key}`, index) !== undefined) ambiguous.add(destination);
       const digest = digestValue(document);
@@ -157,6 +180,7 @@ async function pairDocuments(
       weigh(destination, digest);
       count = Math.max(count, index + 1);
     }
+  for (const name of destinations.listUnfilled()) await destinations.find(context, name);
   for await (const { destination, documents } of readExport(context, current, destinations))
     for (const { key, index, document } of documents) {
       const [old, digest] = [indexes.set(`${destination.title}\0${key}`, -1), digestValue(document)];
@@ -176,8 +200,13 @@ export async function* readExport(
   input: ImportInput,
   destinations: Destinations,
   isWanted?: ReadOptions["isWanted"],
+  onDefinition?: ReadOptions["onDefinition"],
 ): AsyncGenerator<{ readonly destination: Destination; readonly documents: readonly InputDocument[] }> {
-  for await (const { source, documents } of readDocuments(input, context.signal, { isWanted, batchSize: BATCH_SIZE })) {
+  for await (const { source, documents } of readDocuments(input, context.signal, {
+    isWanted,
+    onDefinition,
+    batchSize: BATCH_SIZE,
+  })) {
     if (!source) throw invalid(text("{0} does not name the collection of its documents.", input.name));
     yield { destination: await destinations.find(context, source), documents };
   }

@@ -1,4 +1,4 @@
-import { type Address, containsAddress, shownPath } from "../../../core/address";
+import { type Address, child, containsAddress, shownPath } from "../../../core/address";
 import { chunks } from "../../../core/collections/chunks";
 import type { Gap } from "../../../core/contract/coverage";
 import type { ExportPage, ExportRequest } from "../../../core/contract/transfer";
@@ -12,9 +12,11 @@ import { exists } from "../changes/scan-documents";
 import { type CollectionName, cacheKey } from "../client/queries";
 import { identifyKey, parseId } from "../documents/id";
 import { DocumentLookup } from "../documents/lookup";
+import { orDenied } from "../edits/retention";
 import type { Position } from "../listing/batches";
 import { readBulkBatch } from "../listing/bulk-documents";
-import { isCollection, isDocument, requireTarget } from "../tree/target";
+import { fullName, isCollection, isDocument, requireTarget } from "../tree/target";
+import { type Definition, isDefault, isView, readDefinition } from "./definition";
 import { findStored, type ReadContext } from "./find-stored";
 import { LineWriter } from "./lines";
 import { BATCH } from "./read-documents";
@@ -68,6 +70,20 @@ export class DocumentExport {
         if (!isFailure(error) || error.code !== "denied") throw error;
         yield toGapPage(placeGap(inner, text("{0}: {1}", shownPath(inner.path), formatReason(error))));
       }
+    if (!target.db || listing.gaps?.length) return;
+    for (const { name, type } of await queries.collections(target.db, signal))
+      if (type === "view") yield* this.describe(child(place, name), { db: target.db, collection: name }, isView);
+  }
+
+  /** Yields the line with the options and indexes of a collection, if `isWanted` accepts them. */
+  private async *describe(place: Address, name: CollectionName, isWanted: (definition: Definition) => boolean): Pages {
+    const definition = await readDefinition(this.context, name).catch(orDenied);
+    if (definition !== "denied") {
+      if (definition && isWanted(definition))
+        yield { items: 0, lines: [new LineWriter(name).formatDefinition(definition)] };
+      // A gap would keep a restore from deleting the documents that are new.
+    } else if (!this.request.isCheckpoint)
+      yield toGapPage(placeGap(place, text("Your user may not list the indexes and options of {0}.", fullName(name))));
   }
 
   private async *readCollection(place: Address, name: CollectionName, isTop: boolean): Pages {
@@ -75,11 +91,14 @@ export class DocumentExport {
     const [statistics] = await queries.statistics(name.db, [name.collection], signal);
     const of = isTop && this.request.places.length === 1 && !isFailure(statistics) ? statistics?.count : undefined;
     let size = this.request.isCheckpoint ? CHECKPOINT_BATCH : undefined;
-    for (let position: Position | undefined = {}; position; ) {
+    for (let position: Position | undefined = {}, isFirst = true; position; isFirst = false) {
       const batch = await readBulkBatch(queries, name, position, size, signal);
       const isEmpty = size === undefined && !batch.entries.length;
       if (isEmpty && isTop && !this.request.isCheckpoint && !(await exists(queries, name, batch.layout, signal)))
         throw nothingAt(place);
+      // The results of a view become a plain collection, and so do documents without a definition.
+      if (isFirst)
+        yield* this.describe(place, name, (one) => !isView(one) && (!isDefault(one) || !batch.entries.length));
       yield* this.toPages(
         name,
         batch.entries.map(({ document }) => document),

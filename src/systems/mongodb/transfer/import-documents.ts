@@ -1,5 +1,6 @@
 import { type Address, shownPath } from "../../../core/address";
 import type { ImportInput, ImportOptions } from "../../../core/contract/transfer";
+import { requireAccepted } from "../../../core/edits/side-losses";
 import { plural, type Text, text } from "../../../core/text";
 import { quantity } from "../../../core/wording/quantity";
 import { type CheckedDraft, invalid } from "../../kit/edits";
@@ -8,7 +9,9 @@ import { badLine } from "../../kit/transfer/lines";
 import { NumberList } from "../../kit/transfer/number-list";
 import type { MongodbEditContext } from "../edits/changes";
 import { nameList } from "../edits/fields";
+import { EVICTION } from "../edits/side-losses";
 import { ADD, BatchWriter, SKIP } from "./batch-writer";
+import { bypassValidation } from "./bypass-validation";
 import type { Destination } from "./destination";
 import { Destinations } from "./destinations";
 import { findStored } from "./find-stored";
@@ -37,19 +40,24 @@ export async function draftImport(
     if (isExportLine(item)) onFormat?.("export");
     warnings.push(...warnOfLookalike(item));
   };
+  const destinations = new Destinations();
   const job = {
     input,
-    reading: { as, onFirst, prepare: ids.prepare },
+    reading: { as, onFirst, onDefinition: destinations.define, prepare: ids.prepare },
     replace,
     ids,
     target: new ImportTarget(address, input),
-    destinations: new Destinations(),
+    destinations,
   };
-  const { target, destinations } = job;
+  const { target } = job;
   const { decisions, items, tags } = await checkDocuments(context, job);
   const total = destinations.sum("added", "replaced");
   const skipped = items - total;
   const { generated, prepare } = ids;
+  await bypassValidation(
+    context,
+    destinations.affected.filter(({ isRecreated }) => isRecreated),
+  );
   const effects = await destinations.describe(context);
   const advice = generated
     ? text(
@@ -77,11 +85,22 @@ export async function draftImport(
     skipsExisting: skipped > 0 && !replace,
     warnings: skipped ? [describeSkipped(skipped, replace)] : [],
     button: destinations.sum("replaced") ? replaceButton : addButton,
-    async run(now, progress) {
+    async run(now, progress, _copy, accepted) {
+      // Another client may have filled a capped collection since the plan.
+      if (
+        !effects.sideLosses?.includes(EVICTION) &&
+        (await destinations.explainEvictions(now)).some(({ isCertain }) => isCertain)
+      )
+        requireAccepted([EVICTION], accepted);
       if (generated && total)
         onResumable?.(text("If this import is killed, continue without duplicates with --resume-at {0}", ids.position));
       const writer = new BatchWriter(now, progress, total);
       const outcome = await writer.run(destinations.listAddresses(address), advice, async () => {
+        for (const destination of destinations.affected) {
+          await writer.createCollection(destination);
+          await writer.createIndexes(destination, true);
+        }
+        if (!total) return;
         for await (const batch of readDocuments(input, now.signal, {
           as,
           prepare,
@@ -121,12 +140,16 @@ async function checkDocuments(context: MongodbEditContext, job: ImportJob): Prom
   const check = new DocumentCheck(job);
   for await (const batch of readDocuments(input, context.signal, reading)) {
     const { documents } = batch;
-    const destination = await destinations.find(context, target.resolve(batch));
+    const destination = await destinations.find(context, target.resolve(batch), batch.source);
     assertWritable(destination, replace);
     for (const item of documents) check.add(destination, item);
     for await (const pairs of findStored(context, destination.name, documents, destination.narrow(documents)))
       for (const [item, stored] of pairs) check.decide(destination, item, stored);
   }
+  const unfilled = destinations.listUnfilled();
+  // One collection cannot also take the place of the views and the empty collections of a database.
+  if (target.isCollection && (check.items || unfilled.length > 1)) return check;
+  for (const source of unfilled) await destinations.find(context, target.resolve({ source, documents: [] }), source);
   return check;
 }
 
@@ -166,10 +189,10 @@ class DocumentCheck {
   }
 }
 
-function assertWritable({ title, type, isInternal }: Destination, replace: boolean): void {
+function assertWritable({ title, type, isInternal, isRecreated }: Destination, replace: boolean): void {
   if (isInternal) throw invalid(text("{0} belongs to the server, so nothing is imported into it.", title));
   if (type === "view") throw invalid(text("{0} is a view, so its documents cannot be changed.", title));
-  if (type === "timeseries" && replace)
+  if (type === "timeseries" && replace && !isRecreated)
     throw invalid(text("{0} is a time series, whose documents cannot be replaced. Skip existing ones instead.", title));
 }
 

@@ -25,6 +25,10 @@ export class ImportTarget {
       throw refuse(text("Documents cannot be imported into a document."), text("Choose one collection."));
   }
 
+  get isCollection(): boolean {
+    return this.target.collection !== undefined;
+  }
+
   resolve({ source, documents }: DocumentBatch): CollectionName {
     const { target, input } = this;
     const { db = source?.db, collection = source?.collection } = target;

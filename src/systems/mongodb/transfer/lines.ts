@@ -1,5 +1,7 @@
 // A line of an export: {"db":"shop","collection":"orders","document":{…}}. The document is Extended JSON if that gives
-// the same bytes again. Otherwise the line has "bson":{"base64":"…"} instead.
+// the same bytes again. Otherwise the line has "bson":{"base64":"…"} instead. A line with "definition" comes before the
+// documents of its collection.
+
 import { shown } from "../../../core/bytes";
 import { isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
@@ -9,11 +11,12 @@ import { type BsonValue, countElements, damaged, eachOffset, stringIn, TYPE, val
 import { writeDocument } from "../bson/json";
 import { JsonBytes } from "../bson/json-bytes";
 import type { CollectionName } from "../client/queries";
+import { type Definition, decodeDefinition, encodeDefinition, nameIndex } from "./definition";
 import { ExtendedJsonReader, MAX_DEPTH } from "./extended-json";
 
 /** The JSON of a larger document could take six times its size, and nobody would read it. */
 const MAX_JSON_DOCUMENT_BYTES = 2 * 1024 * 1024;
-const FIELDS = ["db", "collection", "document", "bson"];
+const FIELDS = ["db", "collection", "document", "bson", "definition"];
 
 export class LineWriter {
   private readonly reader = new ExtendedJsonReader();
@@ -32,6 +35,11 @@ export class LineWriter {
     const json =
       this.isCheckpoint || document.length > MAX_JSON_DOCUMENT_BYTES ? undefined : this.toExactJson(document);
     return json ? `${this.start},"document":${json}}` : `${this.start},"bson":${formatBase64(document)}}`;
+  }
+
+  formatDefinition(definition: Definition): string {
+    const document = encodeDefinition(definition);
+    return `${this.start},"definition":${this.toExactJson(document) ?? formatBase64(document)}}`;
   }
 
   /** Undefined for invalid UTF-8, a NaN with a payload, a field that is named like a type, and the like. */
@@ -61,18 +69,16 @@ function formatName(name: Uint8Array): string {
   return typeof value === "string" ? JSON.stringify(value) : formatBase64(Buffer.from(value));
 }
 
-export interface ExportedDocument extends CollectionName {
-  readonly document: Buffer;
-}
+export type ExportLine = CollectionName & ({ readonly document: Buffer } | { readonly definition: Definition });
 
 /** Recognizes a line that was taken out of its export. A stored document with these fields would also have an `_id`. */
 export function isExportLine(line: Buffer): boolean {
   const has = (field: string) => valueAt(line, field) !== undefined;
-  return !has("_id") && has("db") && has("collection") && (has("document") || has("bson"));
+  return !has("_id") && has("db") && has("collection") && (has("document") || has("bson") || has("definition"));
 }
 
 /** @param line as BSON. Throws a failure "invalid". */
-export function parseExportLine(line: Buffer): ExportedDocument {
+export function parseExportLine(line: Buffer): ExportLine {
   const values: (BsonValue | undefined)[] = [];
   eachOffset(line, 0, line.length, (type, name, begin, end) => {
     const index = FIELDS.indexOf(line.toString("latin1", name, begin - 1));
@@ -81,8 +87,11 @@ export function parseExportLine(line: Buffer): ExportedDocument {
     values[index] = { type, bytes: line.subarray(begin, end) };
   });
   const [db, collection, json, bson] = [readBytes(values[0]), readBytes(values[1]), values[2], values[3]];
+  const definition = values[4];
+  if (db && collection && definition && !json && !bson)
+    return { db, collection, definition: parseDefinition(definition) };
   const document = json?.type === TYPE.document ? json.bytes : readBytes(bson);
-  if (!db || !collection || !document || (json && bson))
+  if (!db || !collection || !document || (json && bson) || definition)
     throw invalid(text("It needs “db”, “collection”, and either “document” or “bson”."));
   try {
     if (bson) checkStructure(document, 0, document.length, 0);
@@ -90,6 +99,20 @@ export function parseExportLine(line: Buffer): ExportedDocument {
     throw invalid(text("“bson” is not a BSON document."));
   }
   return { db, collection, document };
+}
+
+function parseDefinition(value: BsonValue): Definition {
+  const document = (value.type === TYPE.document && (readBytes(value) ?? value.bytes)) || Buffer.alloc(0);
+  try {
+    checkStructure(document, 0, document.length, 0);
+    const definition = decodeDefinition(document);
+    const has = (field: string, type: number) => valueAt(document, field)?.type === type;
+    if (has("options", TYPE.document) && has("indexes", TYPE.array) && definition.indexes.every(nameIndex))
+      return definition;
+  } catch (error) {
+    if (!isFailure(error)) throw error;
+  }
+  throw invalid(text("“definition” needs “options”, and a list of “indexes” with their names."));
 }
 
 function readBytes(value: BsonValue | undefined): Buffer | undefined {

@@ -1,3 +1,4 @@
+import { showBeginning } from "../../../core/bytes";
 import { getOrCreate } from "../../../core/collections/group-by";
 import type { ImportInput, ImportOptions } from "../../../core/contract/transfer";
 import { isFailure } from "../../../core/failure";
@@ -9,6 +10,7 @@ import { type CollectionName, cacheKey } from "../client/queries";
 import { identifyKey } from "../documents/id";
 import { MAX_DOCUMENT_BYTES } from "../edits/typed-document";
 import { NULL } from "../listing/keys";
+import type { Definition } from "./definition";
 import { ExtendedJsonReader, tooLarge } from "./extended-json";
 import { isExportLine, parseExportLine } from "./lines";
 
@@ -26,6 +28,11 @@ export interface InputDocument {
   readonly unknownTag?: string;
 }
 
+const MAX_NAME_BYTES = 200;
+
+/** The name of a document in a plan or a report. */
+export const showKey = (key: string): string => showBeginning(Buffer.from(key, "latin1"), MAX_NAME_BYTES);
+
 export interface DocumentBatch {
   /** undefined in a file of another program */
   readonly source: CollectionName | undefined;
@@ -35,6 +42,8 @@ export interface DocumentBatch {
 export interface ReadOptions extends Pick<ImportOptions, "as"> {
   /** Gets the first item of a file without a summary, as BSON. */
   readonly onFirst?: (item: Buffer) => void;
+  /** Gets the definition of a collection, before the batch with its first documents. */
+  readonly onDefinition?: (source: CollectionName, definition: Definition) => void;
   /** Other documents are not even parsed. */
   readonly isWanted?: (index: number) => boolean;
   /** The most documents in a batch. */
@@ -80,6 +89,10 @@ class DocumentParser {
     try {
       if (index === 0 && !input.summary) options.onFirst?.(item);
       const source = this.isExported(item) ? parseExportLine(item) : undefined;
+      if (source && "definition" in source) {
+        options.onDefinition?.(source, source.definition);
+        return;
+      }
       const written = source?.document ?? item;
       const document = options.prepare?.(written, index) ?? written;
       if (document.length > MAX_DOCUMENT_BYTES) throw tooLarge();

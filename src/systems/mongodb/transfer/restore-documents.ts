@@ -1,17 +1,18 @@
-import { shown } from "../../../core/bytes";
 import type { RestoreInput, RestoreWarning } from "../../../core/contract/restore";
 import { toWarnings } from "../../../core/edits/edit-plan";
 import { joinSentences, text } from "../../../core/text";
 import { quantity } from "../../../core/wording/quantity";
 import type { RestoreDraft } from "../../kit/edits";
 import { dropSharedLines } from "../../kit/transfer/shared-lines";
-import { documentsIn, textIn, valueAt } from "../bson/elements";
+import { valueAt } from "../bson/elements";
 import { ADMIN } from "../client/queries";
 import type { MongodbEditContext } from "../edits/changes";
 import { nameList } from "../edits/fields";
+import { listTtlRules } from "../edits/retention";
 import { ADD, BatchWriter } from "./batch-writer";
+import { bypassValidation } from "./bypass-validation";
 import { type Comparison, compareExports, DELETED, readExport } from "./compare-exports";
-import type { Destination } from "./destination";
+import type { Destination, Eviction } from "./destination";
 import { CAPPING, Destinations } from "./destinations";
 import type { InputDocument } from "./read-documents";
 
@@ -27,18 +28,25 @@ export async function draftRestore(
   whole: RestoreInput,
 ): Promise<RestoreDraft<MongodbEditContext>> {
   const input = await dropSharedLines(whole, context.signal);
-  const destinations = new Destinations();
+  const destinations = new Destinations(true);
   const comparison = await compareExports(context, input, destinations);
-  const validating = destinations.affected.filter(({ validates }) => validates);
-  const status = validating.length ? await readPrivileges(context) : undefined;
-  for (const destination of validating) destination.bypassesValidation = mayBypassValidation(status, destination);
+  await bypassValidation(context, destinations.affected);
+  const evictions = await destinations.explainEvictions(context);
   return {
     differences: comparison.differences,
-    warnings: await listWarnings(context, destinations, comparison),
+    warnings: listWarnings(destinations, comparison, evictions),
+    sideLosses: destinations.listSideLosses(evictions),
     run(now, progress) {
       const writer = new BatchWriter(now, progress, destinations.sum("added", "replaced", "deleted"));
       const changed = input.places.slice(0, 1).flatMap((place) => destinations.listAddresses(place));
-      return writer.run(changed, undefined, () => writeDocuments(now, input, destinations, comparison, writer));
+      return writer.run(changed, undefined, async () => {
+        const { affected } = destinations;
+        for (const destination of affected) await writer.createCollection(destination);
+        // An empty collection is indexed at once, while a unique index may fit another only after its restore.
+        for (const destination of affected) if (destination.isRecreated) await writer.createIndexes(destination, true);
+        await writeDocuments(now, input, destinations, comparison, writer);
+        for (const destination of affected) await writer.createIndexes(destination, false);
+      });
     },
   };
 }
@@ -75,28 +83,11 @@ async function writeDocuments(
       await writer.putBack(destination, documents, findPartner);
 }
 
-const readPrivileges = ({ queries, signal }: MongodbEditContext): Promise<Buffer | undefined> =>
-  queries.askOptional(ADMIN, { connectionStatus: 1, showPrivileges: true }, signal);
-
-/** A validator can be newer than the documents of a checkpoint or an undo copy, or have let old ones stay. */
-function mayBypassValidation(status: Buffer | undefined, { name }: Destination): boolean {
-  if (!status) return false;
-  if (documentsIn(valueAt(status, "authInfo", "authenticatedUsers")).length === 0) return true;
-  return documentsIn(valueAt(status, "authInfo", "authenticatedUserPrivileges")).some((privilege) => {
-    const covers = (field: "db" | "collection") => {
-      const value = valueAt(privilege, "resource", field);
-      return value !== undefined && ["", shown(name[field])].includes(textIn(value));
-    };
-    const isCovered = valueAt(privilege, "resource", "anyResource") || (covers("db") && covers("collection"));
-    return isCovered && valueAt(privilege, "actions")?.bytes.includes("bypassDocumentValidation\0");
-  });
-}
-
-async function listWarnings(
-  context: MongodbEditContext,
+function listWarnings(
   destinations: Destinations,
-  { unrestorable, kept }: Comparison,
-): Promise<readonly RestoreWarning[]> {
+  { unrestorable, kept, included }: Comparison,
+  evictions: readonly Eviction[],
+): readonly RestoreWarning[] {
   const { affected } = destinations;
   const listTitles = (has: (destination: Destination) => boolean, among = affected) =>
     nameList(among.filter(has).map(({ title }) => title));
@@ -107,7 +98,9 @@ async function listWarnings(
   const reordered = listTitles(({ isCapped, counts }) => isCapped && counts.added > 0);
   const views = listTitles(({ type }) => type === "view", unrestorable);
   const others = listTitles(({ type }) => type !== "view", unrestorable);
-  const evictions = await destinations.explainEvictions(context);
+  const expiring = listTitles(
+    ({ isRecreated, additions }) => !isRecreated && listTtlRules(additions.indexes, undefined).length > 0,
+  );
   return [
     ...toWarnings("loss", [
       validated !== "" &&
@@ -115,7 +108,9 @@ async function listWarnings(
           "An undo cannot bring back documents that the validator of {0} rejects. Your user may not bypass it.",
           validated,
         ),
-      evictions.length > 0 && [CAPPING, ...evictions].reduce(joinSentences),
+      evictions.length > 0 && [CAPPING, ...evictions.map(({ why }) => why)].reduce(joinSentences),
+      expiring !== "" &&
+        text("A TTL index returns to {0}, and deletes the documents that have expired since.", expiring),
     ]),
     ...toWarnings("warning", [
       views !== "" &&
@@ -132,9 +127,8 @@ async function listWarnings(
         text("Cannot restore time series, the server's own collections, or those with a repeated _id: {0}", others),
       kept > 0 && text("Keeps {0} that may be new, because the checkpoint is incomplete.", quantity(kept, "documents")),
       ...destinations.listWarnings(true),
+      ...destinations.describeDifferences(included),
     ]),
-    ...toWarnings("note", [
-      affected.length > 0 && text("Indexes and options are not restored, and new collections are not dropped."),
-    ]),
+    ...toWarnings("note", [affected.length > 0 && text("New collections and indexes are not dropped.")]),
   ];
 }

@@ -44,7 +44,8 @@ describe("the lines of a MongoDB export", () => {
     ]) {
       const line = writer.format(document);
       assert.equal(JSON.parse(line).bson.base64, document.toString("base64"));
-      assert.deepEqual(parseExportLine(read(line)).document, document);
+      const parsed = parseExportLine(read(line));
+      assert.deepEqual("document" in parsed && parsed.document, document);
     }
   });
 

@@ -44,7 +44,7 @@ describeMongodb("an export of documents that other clients write to", () => {
       const places = [child(root("p", "mongodb"), "shop", name)];
       for await (const page of session.exports?.read({ places }, NEVER) ?? []) {
         if (!numbers.length) await change?.();
-        numbers.push(...page.lines.map((line) => JSON.parse(`${line}`).document.n));
+        numbers.push(...page.lines.flatMap((line) => JSON.parse(`${line}`).document?.n ?? []));
         gaps.push(...(page.gaps ?? []).map(({ why }) => say(why)));
       }
       return { numbers: numbers.sort((one, other) => one - other), gaps };

@@ -103,7 +103,7 @@ export function openMatchEdits(
   const withoutCondition = checked ? text("In {0}.", where) : text("There is no condition: this is all of {0}.", where);
   return editMatches(observer, {
     place,
-    test: search && { filter: search.filter, readsValues: snapshot.readsValues !== false },
+    test: search && { filter: search.filter, readsValues: snapshot.readsValues !== false, statement: search.statement },
     keyTable: snapshot.reading?.request?.keyTable,
     keys: search?.keys,
     matchesName: compileNameMatch(snapshot),
