@@ -143,7 +143,7 @@ const ORDERS: Record<string, FolderOrder> = {
       profiler: ["channels", "command-files"],
       locks: ["profiler"],
       edits: ["channels", "command-files", "documents", "lag", "transfer", "tree"],
-      console: ["command-files", "edits", "tree"],
+      console: ["command-files", "edits", "transfer", "tree"],
     },
   },
   "systems/kafka": {

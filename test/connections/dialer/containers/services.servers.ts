@@ -152,7 +152,7 @@ describe("a connection to a Compose service", () => {
       const { readOwner, questions } = await open(shop);
       await readOwner().catch(() => {});
       assert.equal(questions.length, 1);
-      assert.doesNotMatch(await shop.exec("redis", "redis-cli", "client", "list"), /addr=10\..*name=cluster-observer/);
+      assert.doesNotMatch(await shop.exec("redis", "redis-cli", "client", "list"), /addr=10\.\d+\.\d+\.1:\d+ /);
     } finally {
       rename("br-0123456789ab", dev);
     }
