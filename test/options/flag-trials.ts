@@ -67,6 +67,7 @@ const FLAG_TRIALS: FlagTrials = {
   "export.allowTrace": { provedIn: "test/cli/transfer.servers.ts" },
 
   "import.allowEvictions": { provedIn: "test/cli/transfer.servers.ts" },
+  "import.allowExpiry": { provedIn: "test/cli/expiry.servers.ts" },
   "import.yes": { provedIn: "test/cli/transfer.servers.ts" },
   "import.replace": [{ flags: ["--replace"], isMet: (_, path) => path === "redis/1" }],
   "import.newTimestamps": [{ flags: ["--new-timestamps"] }],
