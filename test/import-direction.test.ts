@@ -157,7 +157,7 @@ const ORDERS: Record<string, FolderOrder> = {
     buildsOn: {
       search: ["acls"],
       tree: ["connect", "documents", "lag"],
-      edits: ["connect", "documents", "lag"],
+      edits: ["connect", "lag"],
       checkpoints: ["changes", "edits"],
       transfer: ["edits", "search"],
     },
