@@ -202,7 +202,7 @@ describeMongodb("exports, imports and checkpoints of a real MongoDB", () => {
       [added, left, await collection("stop/c").countDocuments()],
       ["Added 1,000 documents.", "Did not send 500 documents.", 1_000],
     );
-    await run("stop/c", input, { resumeAt: advice?.match(/[\da-f]{16}/)?.[0] });
+    await run("stop/c", input, { resumeAt: advice?.match(/--resume-at (\w+)/)?.[1] });
     assert.equal(await collection("stop/c").countDocuments(), 1_500);
   });
 
