@@ -245,7 +245,7 @@ export function rabbitFolder() {
 /** The command that runs Java. */
 export const java = () => (process.env.JAVA_HOME ? join(process.env.JAVA_HOME, "bin", "java") : "java");
 
-/** A Java for Cassandra and Spark 3, which need a security manager: the default one, or else another installed one. */
+/** A Java for Cassandra, Spark 3 and Hadoop 3.3, which need a security manager: the default one, or else another installed one. */
 export function findOlderJava() {
   const installed = globSync(["/usr/lib/jvm/*/bin/java", "/Library/Java/JavaVirtualMachines/*/Contents/Home/bin/java"]);
   for (const command of [java(), ...installed.sort()]) {

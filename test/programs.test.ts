@@ -41,8 +41,11 @@ describe("the programs that are needed", () => {
   });
 
   it("are each reported with their packages if they cannot be fetched", () => {
-    const missing = stillMissing(PROGRAMS.map(({ id }) => id));
-    for (const { id, debian } of PROGRAMS) assert.ok(missing[id]?.includes(debian.join(" ").replace(/\S+\|/g, "")), id);
+    // An older Java is also found outside the PATH.
+    const onlyOnPath = PROGRAMS.filter(({ id }) => id !== "olderJava");
+    const missing = stillMissing(onlyOnPath.map(({ id }) => id));
+    for (const { id, debian } of onlyOnPath)
+      assert.ok(missing[id]?.includes(debian.join(" ").replace(/\S+\|/g, "")), id);
   });
 
   it("are taken from an earlier download, and only required if requested", () => {

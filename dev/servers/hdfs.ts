@@ -4,7 +4,7 @@ import { delimiter, join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { classPathOptions } from "./class-archive";
 import { DEFAULT_USER, type HdfsPorts, SUPERUSER, writeConfiguration } from "./hdfs-configuration";
-import { countedJava } from "./java";
+import { chooseJava, countedJava } from "./java";
 import { buildJavaEnvironment } from "./java-environment";
 import { fetchLibrary, type Library, QUICK_JVM } from "./maven";
 import { type Daemon, freePort, isListening, launch, running, stop, waitUntil } from "./process";
@@ -116,10 +116,14 @@ export async function runHadoop(
   args: readonly string[],
   { options = javaOptions("256m"), user = SUPERUSER, variables }: HadoopRun = {},
 ): Promise<string> {
-  const { stdout } = await run(countedJava(), [...options, ...classPathOptions(classPath), program, ...args], {
-    env: buildJavaEnvironment({ ...variables, HADOOP_USER_NAME: user }),
-    maxBuffer: 1024 ** 3,
-  });
+  const { stdout } = await run(
+    countedJava(chooseJava([classPath])),
+    [...options, ...classPathOptions(classPath), program, ...args],
+    {
+      env: buildJavaEnvironment({ ...variables, HADOOP_USER_NAME: user }),
+      maxBuffer: 1024 ** 3,
+    },
+  );
   return stdout;
 }
 
@@ -146,7 +150,7 @@ export async function daemon(name: string, dir: string, args: readonly string[])
     (await launch({
       name,
       dir,
-      command: countedJava(),
+      command: countedJava(chooseJava(args)),
       args: [temporary, ...args],
       env: buildJavaEnvironment({ HADOOP_USER_NAME: SUPERUSER }),
       cwd: dir,

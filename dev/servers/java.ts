@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { delimiter, join, resolve } from "node:path";
 import { promisify } from "node:util";
-import { java } from "../../scripts/programs.mjs";
+import { findOlderJava, java } from "../../scripts/programs.mjs";
 import { fetchLibrary, QUICK_JVM } from "./maven";
 import { tally } from "./tally";
 
@@ -18,6 +18,10 @@ export function countedJava(command = java()): string {
   tally("jvm", /([^\\/]+)\.[jt]s:\d/.exec(new Error().stack?.split("\n")[2] ?? "")?.[1]);
   return command;
 }
+
+/** Before 3.4, Hadoop finds its user through the security manager. Undefined stands for the default Java. */
+export const chooseJava = (args: readonly string[]): string | undefined =>
+  args.some((arg) => /hadoop-3\.[0-3]\./.test(arg)) ? findOlderJava() : undefined;
 
 export interface JavaSources {
   /** the first part of the name of the folder with the classes */

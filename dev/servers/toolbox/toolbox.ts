@@ -5,7 +5,7 @@ import { createInterface } from "node:readline";
 import { classPathOptions } from "../class-archive";
 import { LIBS } from "../folders";
 import { SUPERUSER } from "../hdfs-configuration";
-import { compileJava, countedJava } from "../java";
+import { chooseJava, compileJava, countedJava } from "../java";
 import { buildJavaEnvironment } from "../java-environment";
 import { QUICK_JVM } from "../maven";
 import type { HdfsServer, KafkaServer } from "../shared";
@@ -57,7 +57,9 @@ class Toolbox {
     const classes = await compileJava(LIBS, { name: "toolbox", folder: __dirname, jars });
     const options = ["-Xmx512m", ...QUICK_JVM, "-Dfile.encoding=UTF-8"];
     const args = [...options, ...classPathOptions([classPath, classes].join(delimiter)), "Toolbox"];
-    return new Toolbox(spawn(countedJava(), args, { env: buildJavaEnvironment({ HADOOP_USER_NAME: user }) }));
+    return new Toolbox(
+      spawn(countedJava(chooseJava(args)), args, { env: buildJavaEnvironment({ HADOOP_USER_NAME: user }) }),
+    );
   }
 
   get hasEnded(): boolean {

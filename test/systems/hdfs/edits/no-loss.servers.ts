@@ -1,4 +1,4 @@
-// @needs hdfs own:hdfs @gate
+// @needs hdfs own:hdfs java:older @gate
 
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";

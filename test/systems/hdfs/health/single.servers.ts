@@ -1,4 +1,4 @@
-// @needs own:hdfs
+// @needs own:hdfs java:older
 
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
