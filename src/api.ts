@@ -362,11 +362,11 @@ export interface ApiLag extends ApiCompleteness, ApiIgnored {
   readonly missing: readonly ApiMissing[];
   /** The queues of job libraries in Redis, with the worst first. */
   readonly jobQueues: readonly ApiJobQueue[];
-  /** What could not be read about job queues and connectors. It does not affect `complete`. */
+  /** What could not be read about job queues and connectors. `why` has that too. */
   readonly unchecked: readonly string[];
   /**
    * The groups with waiting records that may be stalled, but whose past could not be read far enough for lack of time or
-   * budget. It is absent if there are none, and does not affect `complete`.
+   * budget. It is absent if there are none. Otherwise, the result is incomplete.
    */
   readonly unjudged?: readonly string[];
   /** Says that there are job queues outside the address, or what an empty result cannot show. */
@@ -562,8 +562,6 @@ export interface ApiGroupLag {
     readonly checked?: string;
     /** What to do about a verdict without a cause. */
     readonly advice?: string;
-    /** True if only the past shows this problem, so it fails no `--check`. A stall never has it. */
-    readonly fromPast?: true;
   };
   /**
    * The lag over time, if `since` was given. The points are unevenly spaced, with the oldest first. The first has a
@@ -766,7 +764,7 @@ export interface CountOptions
   readonly measure?: string;
   /** The smallest count that a group needs to be listed. A value of 2 finds duplicates. */
   readonly minCount?: number;
-  /** The maximum number of listed groups, by default 1,000. It does not change `total` and `distinct`. */
+  /** The maximum number of listed groups, by default 1,000. A list that it cuts is incomplete, but `total` and `distinct` are whole. */
   readonly limit?: number;
   /** True to read values even where that leaves a trace. Otherwise, such values are a gap. */
   readonly allowTrace?: boolean;
@@ -832,9 +830,9 @@ export interface ApiChanges<Link = Uri> extends ApiCompleteness {
   readonly total: number;
   /** The findings about all changes. They are the same on every page. */
   readonly findings: readonly ApiChangeFinding<Link>[];
-  /** The findings of rules and cases that were added after 0.3.0. Any release may add more. */
+  /** @deprecated It is empty, since `findings` has those of all rules. */
   readonly warnings: readonly ApiChangeWarning<Link>[];
-  /** The findings and warnings of earlier runs at these places, checked again. */
+  /** The findings of earlier runs at these places, checked again. */
   readonly previous: readonly ApiPreviousFinding<Link>[];
   /** The totals of each prefix, topic, directory or table, the largest first; at most 400. */
   readonly groups: readonly ApiChangeGroup<Link>[];
@@ -843,11 +841,11 @@ export interface ApiChanges<Link = Uri> extends ApiCompleteness {
   readonly jobQueues: readonly ApiQueueActivity<Link>[];
   /** The commands that Redis has answered with an error, the most frequent first. Absent if they are unknown. */
   readonly failedCommands?: readonly ApiFailedCommand<Link>[];
-  /** The number of findings and warnings that the setting `clusterObserver.findings` leaves out. */
+  /** The number of findings that the setting `clusterObserver.findings` leaves out. */
   readonly ignored: number;
   /** The rules that were applied to some changes. */
   readonly checked: readonly string[];
-  /** What could not be checked for `warnings`. It does not affect `complete`. */
+  /** What could not be read or checked: the reason of each gap. */
   readonly unchecked: readonly string[];
   /** Names the invalid entries of that setting, which were not applied, or why findings could not be stored. */
   readonly hint?: string;
@@ -981,21 +979,20 @@ export interface ApiConsumption<Link = Uri> {
   readonly text: string;
 }
 
-export interface ApiPreviousFinding<Link = Uri> extends ApiChangeWarning<Link> {
+export interface ApiPreviousFinding<Link = Uri> extends ApiChangeFinding<Link> {
   /** Whether the problem remains. It is "unknown" if this run did not write there, or some items were not read. */
   readonly status: "stillThere" | "gone" | "unknown";
   /** True if `findings` or `warnings` reports the problem again. */
   readonly repeated: boolean;
 }
 
-export interface ApiChangeFinding<Link = Uri> extends ApiChangeWarning<Link> {
-  readonly rule: "lock-left" | "no-expiry" | "similar-name" | "duplicate-record" | "undecodable" | "unconsumed";
-}
+export type ApiChangeWarning<Link = Uri> = ApiChangeFinding<Link>;
 
-export interface ApiChangeWarning<Link = Uri> {
+export interface ApiChangeFinding<Link = Uri> {
+  /** Any release may add rules. */
   readonly rule: string;
   readonly severity: "error" | "warning" | "info";
-  /** The key pattern, topic or group that the warning is about. It is the same in each run. */
+  /** The key pattern, topic or group that the finding is about. It is the same in each run. */
   readonly subject: string;
   readonly fix: string;
   readonly text: string;

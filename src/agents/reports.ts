@@ -5,7 +5,6 @@ import { type Failure, isFailure } from "../core/failure";
 import { finishScan } from "../observer/operations/finish-scan";
 import { InvalidOption } from "../observer/operations/input";
 import type { OperationName, Results } from "../observer/operations/operations";
-import { COUNT_INPUT } from "../observer/operations/query-input";
 import { dataLine } from "./answer";
 import { thinPast } from "./thin-past";
 import type { ToolName } from "./tools";
@@ -56,13 +55,17 @@ export const REPORTS: Readonly<Record<ToolName, (call: ToolCall) => Promise<Repo
   },
   async count({ run, options }) {
     const { groups, ...result } = await run("count", options);
-    const report = buildReport({ listed: groups.length, ...result }, toLines("group", groups));
-    const limit = options.limit ?? COUNT_INPUT.limit.default;
-    if (groups.length !== limit || groups.length >= result.distinct) return report;
-    return { ...report, hasGaps: true, advice: "Only the largest groups are listed. For more, raise limit." };
+    return buildReport({ listed: groups.length, ...result }, toLines("group", groups));
   },
   async lag({ run, options }) {
-    const { groups, jobQueues, unchecked, unjudged, missing: _inWhy, ...result } = await run("lag", options);
+    const {
+      groups,
+      jobQueues,
+      unchecked: _alsoInWhy,
+      unjudged,
+      missing: _inWhy,
+      ...result
+    } = await run("lag", options);
     const rows = [...groups, ...jobQueues.map((queue) => ({ ...queue, group: queue.id }))];
     const listEvents = (start: number, end?: number) =>
       rows.flatMap(({ group, events = [] }) =>
@@ -76,7 +79,6 @@ export const REPORTS: Readonly<Record<ToolName, (call: ToolCall) => Promise<Repo
     return buildReport(
       { groups: groups.length, jobQueues: jobQueues.length || undefined, unjudged: unjudged?.length, ...result },
       [
-        ...toLines("unchecked", unchecked.slice(0, MAX_LEADING)),
         ...groups.map(({ partitions, verdict, past: _below, events, ...group }) =>
           dataLine("group", {
             ...group,
@@ -92,7 +94,6 @@ export const REPORTS: Readonly<Record<ToolName, (call: ToolCall) => Promise<Repo
         ...listEvents(0, MAX_LEADING),
         ...curves,
         ...listEvents(MAX_LEADING),
-        ...toLines("unchecked", unchecked.slice(MAX_LEADING)),
         ...groups.flatMap(({ group, partitions }) => partitions.map((one) => dataLine("partition", { group, ...one }))),
       ],
     );
@@ -128,7 +129,6 @@ const flattenVerdict = ({
   state,
   severity,
   ignored,
-  fromPast,
   text,
   caveat,
   cause,
@@ -138,7 +138,6 @@ const flattenVerdict = ({
   verdict: state,
   severity,
   ignored,
-  fromPast,
   text,
   caveat,
   cause,
@@ -238,32 +237,31 @@ async function changes({ run, options }: ToolCall): Promise<Report> {
   const {
     changes: whole,
     findings,
-    warnings,
+    warnings: _empty,
     previous,
     groups: allGroups,
     consumed,
     jobQueues,
     failedCommands = [],
-    unchecked,
+    unchecked: _inWhy,
     baseline,
     ...result
   } = await run("changes", options);
-  const all = [...findings, ...warnings];
-  const culprits = new Set(all.flatMap(({ uris }) => uris));
+  const culprits = new Set(findings.flatMap(({ uris }) => uris));
   const isListed = ({ uri, jobQueue }: { uri: string; jobQueue?: string }) =>
     jobQueue === undefined || options.within !== undefined || culprits.has(uri);
   const [page, groups] = [whole.filter(isListed), allGroups.filter(isListed)];
   const folded = page.length < whole.length ? FOLDED : undefined;
   // Every page of the operation has all findings. They open the first one, and their other addresses end the last one.
-  const opening = (options.cursor === undefined ? all : []).map(({ uris, ...finding }, index) =>
-    dataLine(index < findings.length ? "finding" : "warning", {
+  const opening = (options.cursor === undefined ? findings : []).map(({ uris, ...finding }, index) =>
+    dataLine("finding", {
       number: index + 1,
       ...finding,
       count: uris.length,
       uris: uris.slice(0, MAX_LEADING),
     }),
   );
-  const ending = (result.cursor === undefined ? all : []).flatMap(({ uris }, index) =>
+  const ending = (result.cursor === undefined ? findings : []).flatMap(({ uris }, index) =>
     uris.slice(MAX_LEADING).map((uri) => dataLine("affected", { finding: index + 1, uri })),
   );
   const differences = (baseline?.differences ?? []).map(({ pattern, text, example }) =>
@@ -277,7 +275,6 @@ async function changes({ run, options }: ToolCall): Promise<Report> {
       ),
     ...differences.slice(0, MAX_LEADING_GROUPS),
     ...toLines("uncompared", baseline?.uncompared ?? []),
-    ...toLines("unchecked", unchecked),
     ...failedCommands.map((one) => dataLine("failedCommand", { ...one, by: "any client of the server" })),
     ...toLines("consumed", consumed),
     ...toLines("jobs", jobQueues),
@@ -294,7 +291,6 @@ async function changes({ run, options }: ToolCall): Promise<Report> {
       id: options.id,
       within: options.within,
       findings: findings.length,
-      warnings: warnings.length,
       differences: baseline?.differences.length,
       ...result,
       folded,

@@ -31,7 +31,6 @@ export interface Invocation {
   readonly format: "table" | "json" | "jsonl";
   readonly isRaw: boolean;
   readonly isCheck: boolean;
-  readonly isStrict: boolean;
   readonly isRecording: boolean;
   readonly ignore: readonly IgnoreEntry[];
   readonly profiles?: string;
@@ -157,7 +156,6 @@ export function parseArguments(args: readonly string[], now: number = Date.now()
     format: parsed.json ? "json" : parsed.jsonl ? "jsonl" : "table",
     isRaw: parsed.raw === true,
     isCheck: parsed.check === true,
-    isStrict: parsed.strict === true,
     isRecording: parsed.record === true,
     ignore: (given.get("ignore") ?? []).map(parseIgnore),
     profiles,

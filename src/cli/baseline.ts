@@ -108,7 +108,7 @@ export class BaselineTarget {
   async conclude(
     comparison: ApiBaselineComparison<string> | undefined,
     hasFailed: boolean,
-    { format, options, isStrict }: Invocation,
+    { format, options }: Invocation,
     terminal: Terminal,
   ): Promise<BaselineVerdict> {
     const { file, update } = this.given;
@@ -118,7 +118,7 @@ export class BaselineTarget {
       channel.writeLines(formatDiff(differences, file, options.limit === Number.POSITIVE_INFINITY, channel));
     for (const why of uncompared) printWarning(update ? "note" : "partial", why, terminal);
     const ignored = formatProblems(this.opened.file.listIgnored());
-    for (const why of ignored) printWarning(isStrict && !update ? "partial" : "warning", why, terminal);
+    for (const why of ignored) printWarning(update ? "warning" : "partial", why, terminal);
     const summary = `${formatAmount(differences.length, "difference")} from ${file}.`;
     if (!update) {
       const shapes = [...this.opened.file.baseline.shapes.values()];
@@ -138,7 +138,7 @@ export class BaselineTarget {
           terminal,
         );
       const fix = "Accept the run with --update-baseline, or allow both with --update-baseline=merge.";
-      const isComplete = !uncompared.length && !(isStrict && ignored.length);
+      const isComplete = !uncompared.length && !ignored.length;
       return { reasons: differences.length ? [`${summary} ${fix}`] : [], isComplete };
     }
     const outcome = hasFailed ? "failed" : await this.update();

@@ -6,7 +6,7 @@ import type { ChangesSummary, FrontEnd } from "../observer/operations/call";
 import { OPERATIONS } from "../observer/operations/operations";
 import { resolveLink } from "../observer/operations/run";
 import type { BaselineTarget } from "./baseline";
-import { type CommandContext, MAX_ROWS, type Status } from "./command-context";
+import { asLastPage, type CommandContext, MAX_ROWS, type Status } from "./command-context";
 import { EXIT } from "./exit-codes";
 import { flush } from "./io";
 import { formatAbridged } from "./output/abridged-changes";
@@ -17,7 +17,7 @@ import { runProgram } from "./run-program";
 import { checkChanges } from "./verdicts";
 
 export async function runChanges(context: CommandContext): Promise<number> {
-  const { program, format, isCheck, isStrict } = context.invocation;
+  const { program, format, isCheck } = context.invocation;
   const { io, terminal, progress } = context;
   const given = context.invocation.baseline;
   const baseline = given && (await (await import("./baseline")).BaselineTarget.open(given));
@@ -34,12 +34,11 @@ export async function runChanges(context: CommandContext): Promise<number> {
     progress.update("Comparing…");
     const readBackground = failure ? undefined : await markBackground(context);
     const result = await printChanges(context, id, baseline);
-    const reasons = isCheck ? checkChanges(result, isStrict) : [];
+    const reasons = isCheck ? checkChanges(result) : [];
     if (format === "jsonl") printFindingNotes(result, reasons, terminal);
-    for (const why of result.unchecked) printWarning(isStrict ? "partial" : "note", why, terminal);
     if (baseline && readBackground) baseline.background = await readBackground();
     const verdict = await baseline?.conclude(result.baseline, failure !== undefined, context.invocation, terminal);
-    const isPartial = (isStrict && result.unchecked.length > 0) || verdict?.isComplete === false;
+    const isPartial = verdict?.isComplete === false;
     const code = context.judge(isPartial ? { complete: false } : result, [...(verdict?.reasons ?? []), ...reasons]);
     return failure ? EXIT.failure : code;
   } finally {
@@ -87,9 +86,8 @@ async function printChanges(
   // Text without a limit covers all changes: it lists them, or counts them if they are many.
   const mayAbridge = !json && context.invocation.options.limit === undefined;
   const limit = mayAbridge ? MAX_ROWS : Math.min(context.getLimit("changes"), MAX_ROWS);
-  const samplesValues = context.invocation.format === "jsonl" && !context.invocation.isCheck;
-  const hooks = { takeChanges, samplesValues, chooseBaseline: baseline?.choose, ...(mayAbridge && { takeAbridged }) };
-  const result = await context.call("changes", { id, ended: true, limit }, hooks).catch((error: unknown) => {
+  const hooks = { takeChanges, chooseBaseline: baseline?.choose, ...(mayAbridge && { takeAbridged }) };
+  const result = await context.call("changes", { id, ended: true, limit }, hooks).then(asLastPage, (error: unknown) => {
     // A reader that leaves early must not hide the verdict.
     if (!known || !io.signal.aborted || typeof io.signal.reason === "string") throw error;
     return { ...known, complete: false };

@@ -34,3 +34,7 @@ export interface CommandContext {
   /** Waits until stdout takes more. */
   drain(): Promise<void>;
 }
+
+/** The command line reads no further, so a page with a cursor is partial, even if the API calls that page complete. */
+export const asLastPage = <Page extends Status>(page: Page): Page =>
+  page.cursor === undefined ? page : { ...page, complete: false };

@@ -2,7 +2,6 @@ import type { ApiGroupLag, ApiIgnored } from "../api";
 import { parseAddress } from "../core/address";
 import { systemClock, throwIfAborted } from "../core/deadline";
 import { english, render } from "../core/text";
-import { isProblem } from "../features/rules/level";
 import { FindingPolicy } from "../features/rules/policy";
 import { HoldsFolder } from "../observer/monitors/holds-folder";
 import type { FrontEnd } from "../observer/operations/call";
@@ -11,7 +10,7 @@ import { runOperation } from "../observer/operations/run";
 import type { TakeBatch } from "../tables/stream-rows";
 import { getDefaultLimit, type Invocation, listFlags } from "./arguments";
 import { collectHistory } from "./collect-history";
-import { type CommandContext, MAX_ROWS, type Status } from "./command-context";
+import { asLastPage, type CommandContext, MAX_ROWS, type Status } from "./command-context";
 import { EXIT } from "./exit-codes";
 import { flush, type Io } from "./io";
 import type { Target } from "./open-target";
@@ -27,7 +26,7 @@ import type { Terminal } from "./output/terminal";
 import { formatAmount, formatCount } from "./output/values";
 import { getRows, mergePages, mergeStatus, type Paged, readPages } from "./pages";
 import { UsageError } from "./usage-error";
-import { checkHealth, checkLag, checkLockFindings, checkLocks, describeUnjudged } from "./verdicts";
+import { checkHealth, checkLag, checkLocks } from "./verdicts";
 
 /** Rows for each call while following cursors. It bounds the memory of `--jsonl`. */
 const PAGE_SIZE = 2_000;
@@ -106,10 +105,8 @@ export class Execution implements CommandContext {
     return result;
   }
 
-  /** A result that the limit has cut is partial, even where the API calls its page complete. */
-  judge({ complete, cursor }: Status, reasons: readonly string[] = []): number {
-    if (!this.invocation.isCheck || !reasons.length)
-      return complete && cursor === undefined ? EXIT.complete : EXIT.partial;
+  judge({ complete }: Status, reasons: readonly string[] = []): number {
+    if (!this.invocation.isCheck || !reasons.length) return complete ? EXIT.complete : EXIT.partial;
     for (const reason of reasons.slice(0, MAX_REASONS)) printError(`Check failed: ${reason}`, this.terminal);
     if (reasons.length > MAX_REASONS) printError(`And ${reasons.length - MAX_REASONS} more.`, this.terminal);
     return EXIT.bad;
@@ -199,7 +196,7 @@ export class Execution implements CommandContext {
       resumesPaused: options.resume === true || limit === Number.POSITIVE_INFINITY,
       onProgress: this.progress.update,
     });
-    if (format !== "jsonl") return this.print(name, await mergePages(name, pages), []);
+    if (format !== "jsonl") return this.print(name, asLastPage(await mergePages(name, pages)), []);
     let status: Results<string>[Name] | undefined;
     for await (const page of pages) {
       this.printLines("format" in page ? listDecodedRows(page) : getRows(name, page));
@@ -207,7 +204,7 @@ export class Execution implements CommandContext {
       await flush(this.io.stdout, this.io.signal);
     }
     if (!status) throw new Error("There is no page.");
-    return this.print(name, status, []);
+    return this.print(name, asLastPage(status), []);
   }
 
   private async printList(): Promise<Status> {
@@ -228,22 +225,17 @@ export class Execution implements CommandContext {
   private async printCount(): Promise<Status> {
     const limit = Math.min(this.getLimit("count"), MAX_ROWS);
     const json = this.createJsonRows("groups");
-    let taken = 0;
     const takeGroups = (groups: readonly unknown[]) => {
       this.progress.clear();
-      json?.add(groups.slice(0, limit - taken));
-      taken += groups.length;
+      json?.add(groups);
       return this.drain();
     };
-    // One more group shows whether the limit has cut the list, which `distinct` does not with `minCount`.
-    const counted = await this.call("count", { limit: limit + 1 }, json && { takeGroups });
+    const counted = await this.call("count", { limit }, json && { takeGroups });
+    if (!json) return this.print("count", counted, []);
     this.progress.clear();
-    json?.end(counted);
-    if (json) printCaveats(counted, this.terminal);
-    else this.print("count", { ...counted, groups: counted.groups.slice(0, limit) }, []);
-    if (limit === 0 || taken + counted.groups.length <= limit) return counted;
-    printWarning("partial", "Not all groups are listed. Raise --limit for more.", this.terminal);
-    return { complete: false };
+    json.end(counted);
+    printCaveats(counted, this.terminal);
+    return counted;
   }
 
   private async printBytes(): Promise<Status> {
@@ -273,21 +265,19 @@ export class Execution implements CommandContext {
   private async checkLocks(): Promise<number> {
     const result = await this.sample("locks");
     const { locks, findings = [], coverage } = result;
-    const { format, isCheck, isStrict } = this.invocation;
+    const { format, isCheck } = this.invocation;
     const { terminal } = this;
     this.print("locks", result, locks);
     if (format === "jsonl") terminal.err.writeLines(formatLockFindings(findings, terminal.err));
     const problem = locks.some(({ ttlMs }) => ttlMs) && new HoldsFolder(this.io.environment).findProblem();
     if (problem) printWarning("warning", problem, terminal);
-    if (isCheck && !isStrict && checkLockFindings(result).length)
-      printWarning("hint", "A deadlock fails the check only with --strict.", terminal);
     if (!this.invocation.options.patterns && coverage?.of && coverage.scanned < coverage.of && !result.missing.length)
       printWarning(
         "hint",
         `${formatCount(coverage.scanned)} of about ${formatCount(coverage.of)} names were inspected. To finish sooner, name your locks with --patterns.`,
         terminal,
       );
-    const reasons = checkLocks(result, isStrict);
+    const reasons = checkLocks(result);
     if (
       format === "table" &&
       !isCheck &&
@@ -308,39 +298,18 @@ export class Execution implements CommandContext {
 
   private async checkLag(): Promise<number> {
     const result = await this.sample("lag");
-    const { groups, jobQueues, unchecked, unjudged = [] } = result;
-    const { format, options, sampleMs, isCheck, isStrict } = this.invocation;
+    const { groups, jobQueues } = result;
+    const { format, sampleMs } = this.invocation;
     const { terminal } = this;
     const rows = [...groups, ...jobQueues];
-    // Scripts rely on each line being a group, unless they ask for job queues.
-    const lines = isStrict || options.groups ? rows : groups;
-    this.print("lag", result, lines);
+    this.print("lag", result, rows);
     if (format === "jsonl") printKnownSince(result, terminal);
-    for (const why of unchecked) printWarning(isStrict ? "partial" : "note", why, terminal);
-    if (format === "jsonl" && lines.length < rows.length)
-      printWarning(
-        "hint",
-        "There are job queues. --json lists them, and --jsonl does with --groups or --strict.",
-        terminal,
-      );
     const needsHistory = rows.some(({ verdict }) => verdict.state === "UNKNOWN") || groups.some(isBrieflySilent);
     if (sampleMs === undefined && needsHistory)
       printWarning("hint", "Some verdicts need history. Add --for 30s to sample first.", terminal);
     else if (sampleMs === undefined && groups.some(mayCommitSoon))
       printWarning("hint", "A running consumer has not committed yet. Add --for 35s to wait for it.", terminal);
-    const reasons = checkLag(result, isStrict);
-    if (isCheck && reasons.length < checkLag(result, true).length)
-      printWarning("hint", "Job queues fail the check only with --strict.", terminal);
-    const spared = isCheck ? rows.filter(({ verdict }) => verdict.fromPast && isProblem(verdict.severity)) : [];
-    for (const { group, verdict } of spared.slice(0, MAX_REASONS))
-      printWarning(
-        "note",
-        `${group} is ${verdict.state}, but only its past shows that, so it does not fail the check.`,
-        terminal,
-      );
-    if (unjudged.length) printWarning(isCheck ? "partial" : "note", describeUnjudged(unjudged), terminal);
-    const isPartial = (isStrict && unchecked.length > 0) || (isCheck && unjudged.length > 0);
-    return this.judge(isPartial ? { complete: false } : result, reasons);
+    return this.judge(result, checkLag(result));
   }
 }
 

@@ -8,7 +8,7 @@ import { errorMessage } from "../core/failure";
 import { createRenderer } from "../core/text";
 import { renameClients } from "../features/locks/programs/recorded-clients";
 import { explainOpenWait } from "../features/locks/recording/open-waits";
-import { isStrictRule } from "../features/locks/recording/snapshot";
+import { mayBeCleared } from "../features/locks/recording/snapshot";
 import type { LockRecordings, RecordingState } from "../observer/monitors/lock-recordings";
 import {
   type ApiRecording,
@@ -44,7 +44,7 @@ const render = createRenderer("commandLine");
 
 export async function runRecording(context: CommandContext): Promise<number> {
   const { target, io, terminal, progress } = context;
-  const { program, format, sampleMs, isCheck, isStrict } = context.invocation;
+  const { program, format, sampleMs } = context.invocation;
   const address = resolveLink(target.link, OPERATIONS.locks.target, target.frontEnd);
   const recordings = await startRecording(context, address);
   const stopAnnouncing = announce(context, recordings, address);
@@ -76,11 +76,8 @@ export async function runRecording(context: CommandContext): Promise<number> {
       ...(doubt && { hint: render(doubt) }),
     };
     printReport(context, format === "table" ? nameProcesses(result, state, recordings, address) : result);
-    const findings = result.recording.findings.filter(({ rule }) => isStrict || !isStrictRule(rule));
-    const reasons = checkLockFindings({ findings });
-    if (isCheck && checkLockFindings(result.recording).length > reasons.length)
-      printWarning("hint", "lock-not-released and lock-unsafe fail the check only with --strict.", terminal);
-    const code = context.judge(result, [...reasons, ...checkLocks(result, isStrict)]);
+    const reasons = checkLockFindings(result.recording);
+    const code = context.judge(result, [...reasons, ...checkLocks(result)]);
     if (io.signal.aborted) {
       await Promise.all([io.stdout, io.stderr].map((stream) => flush(stream, AbortSignal.timeout(FLUSH_MS))));
       return EXIT.interrupted;
@@ -129,8 +126,7 @@ function announce(
         : apiLockFindings(state.recording.findings, state.database, render);
     for (const finding of findings) {
       const name = nameLockFinding(finding);
-      // A release may still clear a finding of the strict rules.
-      if (isStrictRule(finding.rule) || announced.has(name) || announced.size >= MAX_ANNOUNCED) continue;
+      if (mayBeCleared(finding.rule) || announced.has(name) || announced.size >= MAX_ANNOUNCED) continue;
       announced.add(name);
       progress.clear();
       printWarning("warning", `${name}: ${finding.text}`, terminal);

@@ -1,4 +1,4 @@
-// What `--check` counts as bad: whatever has the severity of an error or a warning, except a verdict on lag that only the past shows.
+// What `--check` counts as bad: whatever has the severity of an error or a warning.
 
 import type { ApiChanges, ApiHealth, ApiLag, ApiLocks } from "../api";
 import { LOCK_RULES } from "../features/rules/catalog";
@@ -6,21 +6,13 @@ import { isProblem } from "../features/rules/level";
 import { nameLockFinding } from "./output/lock-findings";
 
 /** Each of these returns one line for each reason to fail the check. */
-export const checkLag = ({ groups, jobQueues }: ApiLag, isStrict: boolean): readonly string[] =>
-  [...groups, ...(isStrict ? jobQueues : [])]
-    .filter(({ verdict }) => isProblem(verdict.severity) && !verdict.fromPast)
+export const checkLag = ({ groups, jobQueues }: ApiLag): readonly string[] =>
+  [...groups, ...jobQueues]
+    .filter(({ verdict }) => isProblem(verdict.severity))
     .map(({ group, verdict }) => `${group} is ${verdict.state}.`);
 
-const MAX_NAMED_GROUPS = 5;
-
-export function describeUnjudged(groups: readonly string[]): string {
-  const more = groups.length > MAX_NAMED_GROUPS ? ` and ${groups.length - MAX_NAMED_GROUPS} more` : "";
-  const names = groups.slice(0, MAX_NAMED_GROUPS).join(", ") + more;
-  return `Too little of the past was read to judge ${names}. Check fewer groups with --groups, or add --for 330s.`;
-}
-
-export const checkLocks = ({ locks, findings }: ApiLocks, isStrict = false): readonly string[] => [
-  ...(isStrict ? checkLockFindings({ findings }) : []),
+export const checkLocks = ({ locks, findings }: ApiLocks): readonly string[] => [
+  ...checkLockFindings({ findings }),
   ...locks
     .filter(({ severity }) => isProblem(severity))
     .map(({ name, state }) => `${name} is ${state in LOCK_RULES ? state : "held long"}.`),
@@ -34,8 +26,5 @@ export const checkHealth = ({ state, findings }: ApiHealth<string>): readonly st
   ...findings.filter(({ severity }) => isProblem(severity)).map(({ text }) => text),
 ];
 
-export const checkChanges = (
-  { findings, warnings }: Pick<ApiChanges<string>, "findings" | "warnings">,
-  isStrict: boolean,
-): readonly string[] =>
-  [...findings, ...(isStrict ? warnings : [])].filter(({ severity }) => isProblem(severity)).map(({ text }) => text);
+export const checkChanges = ({ findings }: Pick<ApiChanges<string>, "findings">): readonly string[] =>
+  findings.filter(({ severity }) => isProblem(severity)).map(({ text }) => text);

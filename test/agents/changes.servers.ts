@@ -128,9 +128,9 @@ describe("the report of a run, for programs and agents", () => {
     await other.rpush("pay:dlq", JSON.stringify({ error: "Refused: salary=canary" }));
     other.disconnect();
     const answer = await ask({ id: mark.id });
-    assert.match(answer, /"warnings":4/);
-    assert.match(answer, /^warning .*user:1, “age” is text/m);
-    assert.match(answer, /^warning .*The mailbox is full/m);
+    assert.match(answer, /"findings":4/);
+    assert.match(answer, /^finding .*user:1, “age” is text/m);
+    assert.match(answer, /^finding .*The mailbox is full/m);
     assert.doesNotMatch(answer, /canary/);
   });
 

@@ -19,8 +19,8 @@ describe("the report of a tool", () => {
     const result = {
       ...COMPLETE,
       total: 3,
-      warnings: [{ rule: "unconsumed", uris: [] }],
-      unchecked: ["Denied."],
+      warnings: [],
+      unchecked: [],
       previous: [],
       groups: [],
       consumed: [],
@@ -35,7 +35,7 @@ describe("the report of a tool", () => {
     const last = await REPORTS.changes(callWith({ cursor: "1:2" }, { ...result, changes: [] }));
     assert.deepEqual(
       first.lines.map((line) => line.split(" ", 1)[0]),
-      ["result", "finding", "warning", "unchecked", "deleted", "added"],
+      ["result", "finding", "deleted", "added"],
     );
     const lines = [...first.lines, ...last.lines];
     const leading = pickLines<{ uris: string[] }>(lines, "finding").flatMap((finding) => finding.uris);

@@ -80,7 +80,7 @@ describe("the MCP server", () => {
     const query = { address: `${REDIS}/0`, by: ["value.number"], allowTrace: true };
     const { lines } = await mcp.readAll("count", query);
     assert.equal(new Set(pickLines<{ values: number[] }>(lines, "group").map(({ values }) => values[0])).size, 450);
-    assert.match(await mcp.call("count", { ...query, limit: 2 }), /^Status: partial.*\n.*raise limit/);
+    assert.match(await mcp.call("count", { ...query, limit: 2 }), /^Status: partial.*raise limit/s);
   });
 
   it("reads a large value in pages, with its facts and every digit", async () => {

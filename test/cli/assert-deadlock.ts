@@ -18,12 +18,12 @@ export async function assertDeadlockReported(port: number, path: string): Promis
       ...flags,
     ]);
   const plain = await run();
-  assert.equal(plain.code, 0, plain.stderr);
+  assert.equal(plain.code, 4, plain.stderr);
   assert.match(plain.stdout, /lock-deadlock \(probable\).* a holds /s);
-  assert.match(plain.stderr, /3 locks need attention.*only with --strict/s);
+  assert.match(plain.stderr, /3 locks need attention/);
   const strict = await run("--strict", "--json");
   assert.deepEqual([strict.code, JSON.parse(strict.stdout).findings.length], [4, 1]);
-  const accepted = await run("--strict", "--ignore", `lock-deadlock:${path}/y`);
+  const accepted = await run("--ignore", `lock-deadlock:${path}/y`);
   assert.equal(accepted.code, 0);
   assert.doesNotMatch(accepted.stdout + accepted.stderr, /lock-deadlock|no problems/);
   assert.equal((await run("--record", "--for", "1s")).code, 2);

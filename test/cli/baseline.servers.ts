@@ -190,7 +190,7 @@ describe("changes with a baseline", () => {
       assert.deepEqual([hidden.code, /user:17 was not compared/.test(hidden.stderr)], [EXIT.partial, true]);
       writeFileSync(file, RECORDED.replace("changes:", "ignore: [cart:*]\n$&"));
       const ignored = await run(["--check"]);
-      assert.equal(ignored.code, EXIT.complete);
+      assert.equal(ignored.code, EXIT.partial);
       assert.match(ignored.stderr, /Line 7: redis\/0\/cart:\* is not compared, since “ignore” covers it/);
     });
 

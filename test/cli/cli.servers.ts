@@ -111,6 +111,8 @@ describe("the command line", () => {
       const { code, stdout, stderr } = await runMain([...args, `${url}/1`, "--limit", "1", "--jsonl"]);
       assert.deepEqual([code, parseLines(stdout).length], [3, 1]);
       assert.match(stderr, /partial|--limit/);
+      const whole = await runMain([...args, `${url}/1`, "--limit", "1", "--json"]);
+      assert.deepEqual([whole.code, JSON.parse(whole.stdout).complete], [3, false], args[0]);
     }
   });
 

@@ -128,14 +128,14 @@ describe("accepted findings in the command line", () => {
     }
   });
 
-  it("is partial for what a new rule could not check only with --strict", async () => {
+  it("is partial for what a rule could not check, with or without --strict", async () => {
     const { start } = kafkaGroups;
     kafkaGroups.start = () => Promise.reject(new Failure({ code: "denied", what: verbatim("No access.") }));
     try {
       const plain = await removeExpiry("--ignore", "no-expiry");
       const strict = await removeExpiry("--ignore", "no-expiry", "--ignore", "unconsumed", "--strict");
-      assert.deepEqual([plain.code, strict.code], [0, 3]);
-      assert.match(plain.stderr, /^note: .*No access/m);
+      assert.deepEqual([plain.code, strict.code], [3, 3]);
+      assert.match(plain.stderr, /^partial: .*No access/m);
     } finally {
       kafkaGroups.start = start;
     }
@@ -167,15 +167,14 @@ describe("the first run of a KafkaJS consumer", () => {
       } });
     })()`;
     const { code, stdout } = await check(`kafka://${tools.bootstrap}/${topic}`, script, ["--json", ...flags]);
-    const { findings, warnings }: ApiChanges<string> = JSON.parse(stdout);
-    assert.deepEqual(findings, []);
-    return [code, ...warnings.map(({ rule, subject, uris }) => `${rule} ${subject} ${uris.length}`)];
+    const { findings }: ApiChanges<string> = JSON.parse(stdout);
+    return [code, ...findings.map(({ rule, subject, uris }) => `${rule} ${subject} ${uris.length}`)];
   }
 
-  it("gets a warning if it commits only a part, which fails only a strict check", async () => {
+  it("fails the check if it commits only a part", async () => {
     assert.deepEqual(
       await Promise.all([run("plain", 3), run("strict", 1, "--strict"), run("correct", undefined, "--strict")]),
-      [[0, "unconsumed billing-* 17"], [4, "unconsumed billing-* 19"], [0]],
+      [[4, "unconsumed billing-* 17"], [4, "unconsumed billing-* 19"], [0]],
     );
   });
 

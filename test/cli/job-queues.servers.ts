@@ -44,7 +44,7 @@ describe("job queues for programs and agents", () => {
       ["invoices", "STOPPED", `${counts.waiting}`, counts.failed, counts.delayed, 0],
     );
     assert.match((await run("lag", "")).stdout, /invoices\s+STOPPED\s+7\s+BullMQ/);
-    assert.doesNotMatch((await run("lag", "", "--jsonl")).stdout, /invoices/);
+    assert.match((await run("lag", "", "--jsonl")).stdout, /invoices/);
   });
 
   it("are found by one call among more keys than a refresh scans", async () => {
@@ -73,17 +73,17 @@ describe("job queues for programs and agents", () => {
     }
   });
 
-  it("fail only a strict check, unless they are ignored", async () => {
+  it("fail a check, unless they are ignored", async () => {
     const check = async (...flags: string[]) => (await run("lag", "", "--check", ...flags)).code;
-    assert.deepEqual([await check(), await check("--strict")], [0, 4]);
-    for (const subject of ["invoices", ID])
-      assert.equal(await check("--strict", "--ignore", `lag-stopped:${subject}`), 0);
+    assert.deepEqual([await check(), await check("--strict")], [4, 4]);
+    for (const subject of ["invoices", ID]) assert.equal(await check("--ignore", `lag-stopped:${subject}`), 0);
   });
 
-  it("make only a strict check partial if they cannot be read", async () => {
+  it("make the result partial if they cannot be read", async () => {
     await redisCli(server, ["ACL", "SETUSER", "reader", "on", ">secret", "~*", "+@all", "-llen"]);
     const check = ["lag", `redis://reader:secret@127.0.0.1:${server.port}`, "--check"];
-    assert.deepEqual([(await runMain(check)).code, (await runMain([...check, "--strict"])).code], [0, 3]);
+    const { code, stdout } = await runMain([...check, "--json"]);
+    assert.deepEqual([code, JSON.parse(stdout).complete], [3, false]);
   });
 
   it("have their jobs listed in pages, failed ones first", async () => {

@@ -3,13 +3,12 @@ import { thinPast } from "../../src/agents/thin-past";
 import { drawCurve } from "../../src/cli/output/lag-past";
 import { printLag } from "../../src/cli/output/monitors";
 import { createTerminal } from "../../src/cli/output/terminal";
-import { checkLag } from "../../src/cli/verdicts";
 import { inEnglish, verbatim } from "../../src/core/text";
 import type { LagEvent } from "../../src/features/lag/past/story";
 import { apiLag } from "../../src/observer/operations/lag";
 import { parseSince } from "../../src/observer/operations/parse-since";
 import { createRandom } from "../tables/random-parquet";
-import { group, snapshot, TAKEN_AT, verdict } from "../vscode/panels/pages/lag/snapshot";
+import { group, snapshot, TAKEN_AT } from "../vscode/panels/pages/lag/snapshot";
 
 const ago = (minutes: number): number => TAKEN_AT - minutes * 60_000;
 const OUTAGE: LagEvent = { kind: "outage", from: ago(9), text: verbatim("No members\u001b."), isTrouble: true };
@@ -56,14 +55,6 @@ describe("lag with since", () => {
       /billing +·{20}_\S+█ +30\n.*What happened\n +billing\n.* to now: No members.*Known since .*compacted/s,
     );
     assert.ok(!written.includes("\u001b"));
-  });
-
-  it("fails no check for a verdict that only the past shows", () => {
-    const rows = [true, false].map((isFromPast) =>
-      group(isFromPast ? "earlier" : "seen", [], { verdict: verdict("FALLING_BEHIND"), isFromPast }),
-    );
-    for (const isStrict of [false, true])
-      assert.deepEqual(checkLag(apiLag(snapshot(rows)), isStrict), ["seen is FALLING_BEHIND."]);
   });
 
   it("keeps the peak and the gaps of a curve that is thinned for an agent", () => {

@@ -78,16 +78,13 @@ describe("changes that are printed in several parts", () => {
     assert.deepEqual([code, stdout.match(/^[+~] /gm)?.length], [EXIT.partial, 150]);
   });
 
-  it("pass a strict check if they are healthy, however many", async () => {
+  it("pass a check if they are healthy, however many", async () => {
     const lua = `for n = 1, 10500 do redis.call("set", "order:" .. n, '{"id":' .. n .. '}') end`;
-    const { code, stdout, stderr } = await runMain(toLuaArguments(lua, ["--check", "--strict"], 1));
+    const { code, stdout, stderr } = await runMain(toLuaArguments(lua, ["--check"], 1));
     assert.equal(code, EXIT.complete, stderr);
     assert.match(stdout, /10,500 added/);
     await client.flushall();
-    assert.match(
-      (await runMain(toLuaArguments(lua, ["--jsonl"], 1))).stderr,
-      /^note: .*Without --check.*10,000 values/m,
-    );
+    assert.equal((await runMain(toLuaArguments(lua, ["--jsonl"], 1))).code, EXIT.complete);
   });
 
   it("fit in a log with hundreds of groups and findings, long values and a small deletion", async () => {
@@ -131,7 +128,7 @@ describe("changes that are printed in several parts", () => {
   it("have a line for failed commands, which fails no check", async () => {
     await client.move("cart:1", 4);
     const lua = `for n = 1, 3 do redis.pcall("lpush", "cart:1", n) end`;
-    const { code, stdout } = await runMain(toLuaArguments(lua, ["--check", "--strict"], 4));
+    const { code, stdout } = await runMain(toLuaArguments(lua, ["--check"], 4));
     assert.equal(stdout, `errors: 3 LPUSH commands failed (WRONGTYPE), among all clients of ${server.url}\n`);
     assert.equal(code, EXIT.complete);
   });

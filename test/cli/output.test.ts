@@ -66,7 +66,7 @@ function printAll(s: string, terminal: Terminal): void {
       changes,
       total: 1,
       findings,
-      warnings: findings,
+      warnings: [],
       ignored: 1,
       checked: [],
       previous: [],

@@ -90,15 +90,15 @@ describe("locks --record", () => {
     assert.match(stderr, /Check failed: lock-expired-in-use on lock:stock/);
   });
 
-  it("fails for an unsafe acquisition only with --strict", async () => {
+  it("fails for an unsafe acquisition", async () => {
     const work = async () => [
       await client.setnx("lock:seat", 1),
       await client.expire("lock:seat", 600),
       await client.del("lock:seat"),
     ];
     const { code, stdout, stderr } = await record([url, "--check"], work);
-    assert.match(stdout + stderr, /lock-unsafe: lock:seat.*NX PX.*only with --strict/s);
-    assert.deepEqual([code, (await record([url, "--check", "--strict"], work)).code], [0, 4]);
+    assert.match(stdout + stderr, /lock-unsafe: lock:seat.*NX PX/s);
+    assert.equal(code, 4);
   });
 
   it("gives an open hold the age that it has recorded", async () => {

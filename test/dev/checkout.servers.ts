@@ -96,8 +96,8 @@ describe("the example service of npm start", () => {
       file,
       CORRECTIONS.reduce((text, [wrong, right]) => text.replace(wrong, right), source),
     );
-    const { findings, warnings, total } = await runAndCompare();
-    assert.deepEqual([...findings, ...warnings], []);
+    const { findings, total } = await runAndCompare();
+    assert.deepEqual(findings, []);
     // An order, a result and a cached order for each cart, then the revenue and the receipts.
     assert.equal(total, 3 * 30 + 2);
   });

@@ -15,9 +15,9 @@ export async function withApi<T>(connection: object, use: (api: ClusterObserverA
 export const listChanges = ({ changes }: ApiChanges<string>, base: string): string[] =>
   changes.map(({ kind, uri, note }) => `${kind} ${uri.replace(base, "")}${note ? `: ${note}` : ""}`).sort();
 
-/** The warnings as sorted lines: `unconsumed billing`. */
-export const listWarnings = ({ warnings }: ApiChanges<string>): string[] =>
-  warnings.map(({ rule, subject }) => `${rule} ${subject}`).sort();
+/** The findings as sorted lines: `unconsumed billing`. */
+export const listFindings = ({ findings }: ApiChanges<string>): string[] =>
+  findings.map(({ rule, subject }) => `${rule} ${subject}`).sort();
 
 /** What the run consumed, as sorted sentences. */
 export const listConsumed = ({ consumed }: ApiChanges<string>): string[] => consumed.map(({ text }) => text).sort();

@@ -1,8 +1,8 @@
 import type {
   ApiChange,
+  ApiChangeFinding,
   ApiChangeGroup,
   ApiChanges,
-  ApiChangeWarning,
   ApiFailedCommand,
   ApiPreviousFinding,
 } from "../../api";
@@ -73,7 +73,7 @@ export class ChangeTable {
     private readonly summary: ChangesSummary<string>,
     private readonly terminal: Terminal,
   ) {
-    for (const { uris } of [...summary.findings, ...summary.warnings]) for (const uri of uris) this.culprits.add(uri);
+    for (const { uris } of summary.findings) for (const uri of uris) this.culprits.add(uri);
   }
 
   add(changes: readonly ApiChange<string>[]): void {
@@ -148,20 +148,17 @@ export function printTotals(
   hasFolded: boolean,
   terminal: Terminal,
 ): void {
-  const { total, findings, warnings, ignored, checked } = summary;
+  const { total, findings, ignored, checked } = summary;
   const left = listPrevious(summary).filter(({ status }) => status === "stillThere").length;
   const counts = [
     total ? formatAmount(total, "change") : "No changes",
-    findings.length
-      ? formatAmount(findings.length, "finding")
-      : !warnings.length && (left ? "no new findings" : "no findings"),
-    warnings.length && formatAmount(warnings.length, "warning"),
+    findings.length ? formatAmount(findings.length, "finding") : left ? "no new findings" : "no findings",
     left && `${left} still there`,
     ignored && `${ignored} ignored`,
   ];
   printNote(`${counts.filter(Boolean).join(", ")}${complete ? "" : " in the part that was compared"}.`, terminal);
   if (hasFolded) printNote("--json lists the keys of job queues too.", terminal);
-  if (total && !findings.length && !warnings.length) printNote(render(describeChecked(checked), english()), terminal);
+  if (total && !findings.length) printNote(render(describeChecked(checked), english()), terminal);
 }
 
 /**
@@ -174,8 +171,7 @@ export function printFindingNotes(
   terminal: Terminal,
 ): void {
   const printed = new Set(failing);
-  for (const { text } of [...result.findings, ...result.warnings])
-    if (!printed.has(text)) printWarning("warning", text, terminal);
+  for (const { text } of result.findings) if (!printed.has(text)) printWarning("warning", text, terminal);
   for (const failure of result.failedCommands ?? []) printWarning("note", formatFailure(failure), terminal);
   for (const { status, text } of listPrevious(result))
     printWarning("note", `Earlier run, ${STATUSES[status]}: ${text}`, terminal);
@@ -185,23 +181,22 @@ const listPrevious = ({ previous }: ChangesSummary<string>): readonly ApiPreviou
   previous.filter(({ repeated }) => !repeated);
 
 interface ListedFinding {
-  readonly finding: ApiChangeWarning<string>;
+  readonly finding: ApiChangeFinding<string>;
   readonly label: string;
   readonly style: Style;
   /** true: only its sentence is printed. */
   readonly isBrief?: boolean;
 }
 
-/** The findings, the warnings, and those of earlier runs. */
+/** The findings, and those of earlier runs. */
 export function listFindings(summary: ChangesSummary<string>): readonly ListedFinding[] {
-  const list = (finding: ApiChangeWarning<string>, remark?: string): ListedFinding => ({
+  const list = (finding: ApiChangeFinding<string>, remark?: string): ListedFinding => ({
     finding,
     label: remark ? `${finding.rule} (${remark})` : finding.rule,
     style: SEVERITY_STYLES[finding.severity],
   });
   return [
     ...summary.findings.map((finding) => list(finding)),
-    ...summary.warnings.map((finding) => list(finding, "warning")),
     ...listPrevious(summary).map((finding): ListedFinding => {
       const listed = list(finding, `earlier run, ${STATUSES[finding.status]}`);
       return finding.status === "stillThere" ? listed : { ...listed, style: "dim", isBrief: true };

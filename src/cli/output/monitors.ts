@@ -56,7 +56,7 @@ function printVerdict(styles: readonly (Style | undefined)[], noun: string, comp
 type Judged = Pick<ApiGroupLag, "verdict">;
 
 export function printLag(result: ApiLag, terminal: Terminal): void {
-  const { groups, jobQueues, unchecked, complete } = result;
+  const { groups, jobQueues, missing, unchecked, complete } = result;
   const { out } = terminal;
   const style = ({ verdict }: Judged) => chooseStyle(verdict, OPEN_VERDICTS.includes(verdict.state));
   // These are no problems of lag, but the table alone would hide them.
@@ -108,8 +108,7 @@ export function printLag(result: ApiLag, terminal: Terminal): void {
   );
   if (groups.length) printVerdict(groupStyles, "group", complete, terminal);
   const failed = jobQueues.reduce((sum, queue) => sum + (queue.failed ?? 0) + (queue.retrying ?? 0), 0);
-  const isKnown =
-    complete && !unchecked.length && jobQueues.every((queue) => queue.failed !== null && !queue.lowerBound);
+  const isKnown = complete && jobQueues.every((queue) => queue.failed !== null && !queue.lowerBound);
   // Failed jobs are no lag, but rule out "no problems".
   const styles = jobQueues.map(
     (queue) => style(queue) ?? (failed || queue.dependencyFailed || hasContainerNotes(queue) ? "dim" : undefined),
@@ -117,7 +116,7 @@ export function printLag(result: ApiLag, terminal: Terminal): void {
   if (jobQueues.length) printVerdict(styles, "job queue", isKnown, terminal);
   else if (!groups.length)
     printNote(
-      !complete
+      !complete && (missing.length || !unchecked.length)
         ? "No consumer group could be read."
         : unchecked.length
           ? "No consumer groups were found."

@@ -46,7 +46,7 @@ export class Exclusion {
     const excluded = {
       changes: subtract((one) => one.changes.length),
       findings: subtract((one) => listOpenFindings(one).length),
-      gaps: subtract((one) => one.coverage.gaps.length + one.unchecked.length),
+      gaps: subtract((one) => one.coverage.gaps.length),
       consumers: subtract((one) => one.consumed.length),
     };
     return { report, excluded };
@@ -81,7 +81,6 @@ function filterProblems(report: JudgedReport, keeps: KeepsPlace): JudgedReport {
     findings: report.findings.filter(keepsFinding),
     previous: report.previous.filter(keepsFinding),
     coverage: { ...report.coverage, gaps: filterGaps(report.coverage.gaps, keeps) },
-    unchecked: filterGaps(report.unchecked, keeps),
   };
 }
 

@@ -22,8 +22,6 @@ export interface Finding {
   readonly items: readonly FindingItem[];
   /** A text that the faulty code probably contains, such as a prefix, a topic or a directory. */
   readonly searchText?: string;
-  /** True if the finding fails only a strict check. Programs get it in `warnings`. */
-  readonly isStrictOnly?: boolean;
   /**
    * The facts that a later run needs to check the finding again, such as a field and its type. They are stored, so they
    * contain no values of items.

@@ -1,4 +1,3 @@
-import type { Gap } from "../../core/contract/coverage";
 import { joinWithComma, type Text, text } from "../../core/text";
 import { CHANGE_RULES } from "../rules/catalog";
 import type { Severity } from "../rules/level";
@@ -37,10 +36,6 @@ export interface CheckedReport extends ChangeReport {
   readonly failedCommands?: readonly CountedFailure[];
   /** The rules that were applied to some changes. */
   readonly checked: readonly RuleId[];
-  /**
-   * The gaps of the checks with `isStrictOnly`. They are not in `coverage`, so that a new rule makes no result partial.
-   */
-  readonly unchecked: readonly Gap[];
   /** What a reader should know about the changes, although nothing was skipped. */
   readonly caveats?: readonly Text[];
   /**
@@ -54,7 +49,7 @@ export interface CheckedReport extends ChangeReport {
 
 /** A comparison as all front ends show it. */
 export interface JudgedReport extends CheckedReport {
-  /** The findings and warnings that are not ignored, the most severe first. */
+  /** The findings that are not ignored, the most severe first. */
   readonly findings: readonly JudgedFinding[];
   /** The earlier findings that are not ignored. */
   readonly previous: readonly (PreviousFinding & JudgedFinding)[];

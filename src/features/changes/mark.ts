@@ -1,6 +1,5 @@
 import { randomBytes } from "node:crypto";
 import type { Address } from "../../core/address";
-import { same } from "../../core/collections/same";
 import type { Coverage } from "../../core/contract/coverage";
 import type { DocumentPart } from "../../core/contract/document";
 import { coverageOf, uniteGaps } from "../../core/coverage";
@@ -49,9 +48,6 @@ export interface ShapeOptions {
   readonly runName?: string;
   readonly mask?: Mask;
 }
-
-const FINDING_CHECKS = CHECKS.filter(({ isStrictOnly }) => !isStrictOnly);
-const WARNING_CHECKS = CHECKS.filter(({ isStrictOnly }) => isStrictOnly);
 
 /** The state of some places at one moment. It lives in memory, for as long as something refers to it. */
 export class Mark {
@@ -139,12 +135,8 @@ export class Mark {
 
   private sumResults(places: readonly CheckedPlace[]): Omit<CheckedReport, "comparedAt" | "changes" | "rechecked"> {
     const addresses = places.map(({ mark }) => mark.address);
-    const sum = (getCoverage: (place: CheckedPlace) => Coverage) =>
-      sumCoverage(addresses, places.map(getCoverage), this.places.length > 1);
-    const { read, gaps } = sum((one) =>
-      coverageOf(one.coverage.read, ...one.coverage.gaps, ...one.list("gaps", FINDING_CHECKS)),
-    );
-    const ofWarnings = sum((one) => coverageOf(0, ...one.list("gaps", WARNING_CHECKS)));
+    const coverages = places.map((one) => coverageOf(one.coverage.read, ...one.coverage.gaps, ...one.list("gaps")));
+    const { read, gaps } = sumCoverage(addresses, coverages, this.places.length > 1);
     return {
       coverage: coverageOf(read, ...uniteGaps(this.coverage.gaps, gaps)),
       found: CHECKS.flatMap((check) => places.flatMap((one) => one.list("findings", [check]))),
@@ -154,7 +146,6 @@ export class Mark {
       caveats: [
         ...new Set(places.flatMap(({ mark, changes }) => (changes.length ? mark.caveat : mark.blindSpot) ?? [])),
       ],
-      unchecked: ofWarnings.gaps.filter(({ why }) => !gaps.some((other) => same(other.why, why))),
     };
   }
 

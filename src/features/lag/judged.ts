@@ -6,22 +6,11 @@ import { buildActivity } from "./activity/build-activity";
 import type { Move } from "./activity/moves";
 import type { Facts, GroupFacts, Rule } from "./facts";
 import type { GroupHistory } from "./history";
-import { buildPartitionHistory } from "./partition-history";
 import { buildStory } from "./past/events";
 import type { GroupStory, TrendPoint } from "./past/story";
 import { PartitionVerdict, ruleFor } from "./rules/rules";
-import { UNREAD } from "./rules/standing-rules";
-import { isMemberless } from "./sample";
 import { at, type LagSeries } from "./series";
-import {
-  type GroupLag,
-  type PartitionLag,
-  type Rates,
-  type TimeLag,
-  type Verdict,
-  type VerdictState,
-  verdictRank,
-} from "./snapshot";
+import type { GroupLag, PartitionLag, Rates, TimeLag, Verdict } from "./snapshot";
 
 /**
  * A partition in the snapshot. It is kept small, because there may be 100,000: texts and trends are computed on access.
@@ -63,7 +52,6 @@ export class JudgedPartition implements PartitionLag {
 
 export class JudgedGroup implements GroupLag {
   readonly isRestarting: boolean;
-  readonly isFromPast: boolean;
   private points?: readonly TrendPoint[];
 
   constructor(
@@ -77,10 +65,6 @@ export class JudgedGroup implements GroupLag {
     readonly leftLag: bigint | undefined,
   ) {
     this.isRestarting = facts.owners === "none" && facts.takenAt - history.consumers.assignedAt < facts.limits.restart;
-    this.isFromPast =
-      isProblem(verdict.state) &&
-      !(facts.sample.failure && isMemberless(facts.sample.phase)) &&
-      !partitions.some((partition, row) => failsCheck(partition, history, row));
   }
 
   story(since: number): GroupStory {
@@ -124,18 +108,4 @@ function buildTrend(history: GroupHistory, until: number, lagAt: (slot: number) 
     if (time <= until) points.push({ at: time, lag: Number.isNaN(lag) ? null : lag });
   }
   return points;
-}
-
-const isProblem = (state: VerdictState): boolean => verdictRank(state) <= verdictRank("REWOUND");
-
-/** Whether a partition has a stall, or a problem that the samples show without the server's past. */
-function failsCheck({ facts, decided }: JudgedPartition, history: GroupHistory, row: number): boolean {
-  if (!decided || !isProblem(decided.state)) return false;
-  const { group, sample, seen } = facts;
-  const { sampledSince } = history;
-  if (decided.state === "STALLED" || group.owners === "none") return true;
-  if (decided === UNREAD) return group.takenAt - sampledSince >= group.limits.settle;
-  if (!seen || Math.min(seen.watchedSince, seen.waitingSince) >= sampledSince) return true;
-  const sampled = buildPartitionHistory(history, row, sample, group, undefined, sampledSince);
-  return isProblem(ruleFor({ ...facts, seen: { ...sampled, wasGrowing: false } }).state);
 }

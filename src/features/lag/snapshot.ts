@@ -101,10 +101,7 @@ export interface LagSnapshot {
   /** The groups, sorted by `groupRank`, and then by their lag outside of the topics that they have left. */
   readonly groups: readonly GroupLag[];
   readonly missing: readonly Missing[];
-  /**
-   * What could not be read about job queues and connectors. It is kept apart from `missing`, which decides `complete`
-   * in the API.
-   */
+  /** What could not be read about job queues and connectors, which the sidebar lists apart from groups. */
   readonly unchecked?: readonly Missing[];
   readonly past?: PastStatus;
   /** See `LagSample`. */
@@ -136,11 +133,6 @@ export interface GroupLag extends Leveled {
   readonly lag: { readonly total?: bigint; readonly complete: boolean };
   /** Whether the group has no members now, but was seen to start within the last minute, as in a crash loop. */
   readonly isRestarting?: boolean;
-  /**
-   * Whether the verdict is a problem, other than a stall, that the samples alone do not show. Such a verdict fails no
-   * check.
-   */
-  readonly isFromPast?: boolean;
   /** Builds the group's story from a time on, which is at most `MAX_PAST_MS` ago. */
   story?(since: number): GroupStory;
   /** Builds the latest events and the remarks of a Kafka group. See `LagMonitor.follow`. */

@@ -47,11 +47,6 @@ export interface FrontEnd<Link> {
   readonly takeGroups?: (groups: ApiCount["groups"]) => Promise<void>;
   /** If set, `changes` passes a long report to it instead of `takeChanges`, and returns neither changes nor a cursor. */
   takeAbridged?(abridged: AbridgedChanges<Link>, summary: ChangesSummary<Link>): Promise<void>;
-  /**
-   * True if the rules for values examine only one batch of each kind, since decoding all takes longer than streaming
-   * them.
-   */
-  readonly samplesValues?: boolean;
   /** Receives a notice as soon as a mark, a comparison or a count is known to reach its limit, or a table's read to take long. */
   readonly onLimit?: (notice: string) => void;
   /** If set, `read` passes its bytes to it as they arrive, instead of returning them. */

@@ -170,10 +170,7 @@ async function compare(
   // A run under another mask would differ in the fields that only one of them hides.
   const agents = observer.profiles.byId(taken.places[0]?.profile ?? "")?.agents;
   const shapes = mask ? { mask, runName: `agent ${JSON.stringify(agents)}` } : frontEnd.chooseBaseline && {};
-  const whole = await taken.compare(
-    { hasEnded: ended, samplesValues: frontEnd.samplesValues, onLimit: listenForLimit(call), shapes },
-    signal,
-  );
+  const whole = await taken.compare({ hasEnded: ended, onLimit: listenForLimit(call), shapes }, signal);
   const report = place ? taken.narrow(whole, place) : whole;
   return summarizeReport(call, taken, report);
 }

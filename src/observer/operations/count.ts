@@ -3,7 +3,8 @@ import type { Coverage } from "../../core/contract/coverage";
 import type { ReadSource } from "../../core/contract/read-source";
 import { addCoverage, coverageOf, gap } from "../../core/coverage";
 import { formatReason, isFailure } from "../../core/failure";
-import type { Text } from "../../core/text";
+import { type Text, text } from "../../core/text";
+import { nameOption } from "../../core/wording/advice";
 import { Counter } from "../../features/count/counter";
 import type { Group } from "../../features/count/groups";
 import { type CountedPlace, countPlace } from "../count/count-place";
@@ -16,19 +17,46 @@ import { decideTrace } from "./decide-trace";
 import type { CountInput } from "./query-input";
 import { runQuery } from "./run-query";
 
+const CUT = gap(text("Only the largest groups are listed. For more, raise {0}.", nameOption("limit")));
+
 /** Counts the items at an address, or at the default places of a profile, by the values of their fields. */
 export async function count(call: Call, input: CountInput): Promise<ApiCount> {
   checkRangeOfRecord(call.observer, call.address, input);
+  const { limit } = input;
+  const { takeGroups } = call.frontEnd;
+  let found = 0;
+  const cut = (groups: ApiCount["groups"]) => {
+    const room = Math.max(0, limit - found);
+    found += groups.length;
+    return groups.slice(0, room);
+  };
+  const pass = async (groups: ApiCount["groups"]) => {
+    const listed = cut(groups);
+    if (listed.length) await takeGroups?.(listed);
+  };
+  // One more group shows whether the limit has cut the list, which `distinct` does not with `minCount`.
+  const frontEnd = { ...call.frontEnd, takeGroups: takeGroups && pass };
+  const whole = await countAnywhere({ ...call, frontEnd }, { ...input, limit: limit && limit + 1 });
+  if (takeGroups) await pass(whole.groups);
+  const result = { ...whole, groups: takeGroups ? [] : cut(whole.groups) };
+  if (found <= limit) return result;
+  const { why, coverage } = apiCoverage(coverageOf(0, CUT), call.render);
+  const gaps = [...result.coverage.gaps, ...coverage.gaps];
+  return {
+    ...result,
+    complete: false,
+    coverage: { ...result.coverage, gaps },
+    why: [result.why ?? [], why].flat().join("\n"),
+  };
+}
+
+async function countAnywhere(call: Call, input: CountInput): Promise<ApiCount> {
   const endsAt = performance.now() + (call.frontEnd.maxSearchMs ?? Number.POSITIVE_INFINITY);
-  const result = input.engine
+  return input.engine
     ? await (await import("./on-spark")).countOnSpark(call, input)
     : await runQuery<ApiCount>(call, input, { hasRows: true, countMatches: ({ total }) => total }, (query) =>
         countQuery(call, query, input, endsAt),
       );
-  const { takeGroups } = call.frontEnd;
-  if (!takeGroups || !result.groups.length) return result;
-  await takeGroups(result.groups);
-  return { ...result, groups: [] };
 }
 
 async function countQuery(

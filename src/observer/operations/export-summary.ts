@@ -1,6 +1,5 @@
-import type { ApiBaselineComparison, ApiChangeFinding, ApiChangeGroup, ApiChangeWarning } from "../../api";
+import type { ApiBaselineComparison, ApiChangeFinding, ApiChangeGroup } from "../../api";
 import { formatAddress } from "../../core/address";
-import { coverageOf } from "../../core/coverage";
 import { inSlices } from "../../core/deadline";
 import { compareRun, findExample, type RunComparison } from "../../features/changes/baseline/compare-run";
 import { describeDifference, toLine } from "../../features/changes/baseline/describe";
@@ -27,7 +26,7 @@ export interface SummarizedReport extends JudgedReport {
   readonly grouped: GroupedReport;
   readonly hints: ReportHints["hints"];
   readonly comparison?: RunComparison;
-  /** For an agent: what it may see of each warning. */
+  /** For an agent: what it may see of each finding. */
   readonly visible: ReadonlyMap<Finding, (part: string) => boolean>;
 }
 
@@ -46,7 +45,7 @@ export async function summarizeReport(
   const visible = new Map<Finding, (part: string) => boolean>();
   for (const [change, findings] of mask ? grouped.flagged : [])
     for (const finding of findings) {
-      if (!mask || !finding.isStrictOnly || finding.quotes || finding.items[0] !== change) continue;
+      if (!mask || !CHANGE_RULES[finding.rule].quotesData || finding.quotes || finding.items[0] !== change) continue;
       const own = maskAt(observer, mask, change.address);
       visible.set(finding, findVisibleParts(finding, change, own, await source.readValues(change, signal)));
     }
@@ -84,18 +83,13 @@ export async function exportSummary<Link>(call: Call<Link>, report: SummarizedRe
       .concat(hints.map(({ group }) => group.first.address)),
     signal,
   );
-  const unchecked = coverageOf(0, ...report.unchecked);
   const hint = [...(report.caveats ?? []), ...report.settingProblems, report.storeProblem]
     .flatMap((problem) => (problem ? render(problem) : []))
     .join("\n");
   return {
     total: report.changes.length,
-    findings: findings
-      .filter(({ isStrictOnly }) => !isStrictOnly)
-      .map((one) => exportFinding(call, one) as ApiChangeFinding<Link>),
-    warnings: findings
-      .filter(({ isStrictOnly }) => isStrictOnly)
-      .map((one) => exportFinding(call, one, report.visible.get(one))),
+    findings: findings.map((one) => exportFinding(call, one, report.visible.get(one))),
+    warnings: [],
     previous: previous.map((one) => ({ ...exportFinding(call, one), status: one.status, repeated: one.isRepeated })),
     groups: grouped.groups.slice(0, MAX_GROUPS).map((group) => exportGroup(call, group, hints)),
     totalGroups: grouped.groups.length,
@@ -127,7 +121,7 @@ export async function exportSummary<Link>(call: Call<Link>, report: SummarizedRe
     }),
     ignored: report.ignored,
     checked: report.checked,
-    unchecked: (screen?.screenCoverage(unchecked) ?? unchecked).gaps.map(({ why }) => render(why)),
+    unchecked: (screen?.screenCoverage(report.coverage) ?? report.coverage).gaps.map(({ why }) => render(why)),
     ...(hint && { hint }),
     ...(report.comparison && { baseline: exportDifferences(call, report.comparison) }),
   };
@@ -137,7 +131,7 @@ function exportFinding<Link>(
   { frontEnd, screen, render }: Call<Link>,
   finding: JudgedFinding,
   isVisible?: (part: string) => boolean,
-): ApiChangeWarning<Link> {
+): ApiChangeFinding<Link> {
   const { rule, severity, items } = finding;
   const { subject, text: sentence } = screen ? screenFinding(screen, finding, isVisible) : finding;
   const exported = { rule, severity, subject, text: render(sentence), fix: render(CHANGE_RULES[rule].fix) };

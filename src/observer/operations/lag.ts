@@ -3,8 +3,9 @@ import { shown } from "../../core/bytes";
 import type { Gap } from "../../core/contract/coverage";
 import type { MemberSample, PartitionSample } from "../../core/contract/lag";
 import type { StreamFigures } from "../../core/contract/queue-figures";
-import { missingGap } from "../../core/coverage";
-import { count, inEnglish, type RenderText, type Text, text, verbatim } from "../../core/text";
+import { gap, missingGap } from "../../core/coverage";
+import { advise, count, inEnglish, type RenderText, type Text, text, verbatim } from "../../core/text";
+import { listFirstNames } from "../../core/wording/abbreviate-names";
 import { MAX_FOLLOWED } from "../../features/lag/activity/activity";
 import { chooseAdvice } from "../../features/lag/advice";
 import { describeVerdict } from "../../features/lag/group-text";
@@ -142,17 +143,32 @@ export function apiLag(
   );
   const jobQueues = queues.flatMap((row) => addStory(apiJobQueue(row, render), row) ?? []);
   const unjudged = listUnjudged(snapshot).map(({ sample }) => sample.id);
+  const ofQueues = [...unchecked.map(missingGap), ...queues.flatMap(groupGaps)];
+  const ofGroups = [...[...missing, ...absent].map(missingGap), ...groups.flatMap(groupGaps)];
   return {
     takenAt,
     ...(since !== undefined && { history: apiHistory(snapshot, [...lags, ...jobQueues], since, render) }),
     groups: lags,
     jobQueues,
     ...(unjudged.length > 0 && { unjudged }),
-    unchecked: [...unchecked.map(missingGap), ...queues.flatMap(groupGaps)].map(({ why }) => render(why)),
+    unchecked: ofQueues.map(({ why }) => render(why)),
     ...apiIgnored(countIgnored(rows)),
     missing: apiMissing(missing, render),
-    ...apiCompleteness([...[...missing, ...absent].map(missingGap), ...groups.flatMap(groupGaps)], render),
+    ...apiCompleteness([...ofGroups, ...ofQueues, describeUnjudged(unjudged)], render),
   };
+}
+
+const MAX_NAMED_GROUPS = 5;
+
+function describeUnjudged(groups: readonly string[]): Gap | undefined {
+  if (!groups.length) return undefined;
+  const names = listFirstNames(groups.slice(0, MAX_NAMED_GROUPS).map(shown), groups.length);
+  return gap(
+    advise(text("Too little of the past was read to judge {0}. Ask for fewer groups.", names), {
+      outside: "Too little of the past was read to judge {0}. Check fewer groups with --groups, or add --for 330s.",
+      agent: "Too little of the past was read to judge {0}. Name fewer groups in groups.",
+    }),
+  );
 }
 
 /**
@@ -198,7 +214,6 @@ function apiVerdict(group: GroupLag, render: RenderText): ApiGroupLag["verdict"]
     ...(cause && { cause: { id: cause.id, text: render(cause.text), fix: render(cause.fix) } }),
     ...(checked && { checked: render(checked.text) }),
     ...(advice && { advice: render(advice) }),
-    ...(group.isFromPast && { fromPast: true }),
   };
 }
 

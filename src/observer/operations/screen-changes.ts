@@ -16,7 +16,7 @@ import type { Observer } from "../observer";
 const MIN_QUOTED_LENGTH = 12;
 
 /**
- * Tells the parts of a warning that an agent can read in its first item anyway: names of fields, or a stored error.
+ * Tells the parts of a finding that an agent can read in its first item anyway: names of fields, or a stored error.
  * @param mask from `maskAt`
  * @param masked the item's values under that mask
  */

@@ -11,7 +11,6 @@ export const createReport = (parts: Partial<CheckedReport> = {}, ...settings: un
       consumed: [],
       queues: [],
       checked: [],
-      unchecked: [],
       coverage: coverageOf(0),
       ...parts,
     },

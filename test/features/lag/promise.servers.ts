@@ -223,7 +223,7 @@ for (const system of systems)
         const own = { ...sidebar, groups: sidebar.groups.filter(isOwn) };
         const [finding] = (kind === "jobs" ? findInJobs(own) : findInGroups(own, false)).findings;
         const when = `${story} after ${(step * STEP) / SECOND} s: ${verdict.text}`;
-        const isAlarm = checkLag(result, true).length > 0;
+        const isAlarm = checkLag(result).length > 0;
         assert.equal(finding !== undefined && finding.severity !== "info", isAlarm, when);
         if (isAlarm || verdict.state === "SILENT") assert.equal(finding?.state.toUpperCase(), verdict.state, when);
         if (verdict.state === "OK") assert.equal(finding, undefined, when);

@@ -48,11 +48,14 @@ class Store implements ItemSource {
   nameItem: ItemSource["nameItem"] = ({ path }) => ({ path: path.join("/") });
 }
 
+const NO_QUEUES = { indexKeys: () => () => undefined };
+
 function observe(stores: Record<string, Store>, search?: string[]) {
   const connections = Object.keys(stores).map((name) => ({ name, system: "redis", url: "redis://localhost:1" }));
   const system: System = {
     ...redis,
-    open: async ({ name }) => ({ changes: stores[name], close: async () => {} }) as unknown as Session,
+    open: async ({ name }) =>
+      ({ changes: stores[name], jobQueues: NO_QUEUES, close: async () => {} }) as unknown as Session,
   };
   const profiles = [{ name: "p", connections, ...(search && { search }) }];
   const sources = (setting: string) => (setting === "profiles" ? [{ origin: "user" as const, value: profiles }] : []);

@@ -14,7 +14,7 @@ const { kafka } = servers();
 const tools = new Tools(kafka);
 const createTopic = tools.topicFactory("wrong-values.servers");
 
-describe("the warnings about wrong values", () => {
+describe("the findings about wrong values", () => {
   let server: OwnServer;
   let redis: Redis;
   let observer: StandaloneObserver;
@@ -44,12 +44,11 @@ describe("the warnings about wrong values", () => {
   async function run(program: () => Promise<unknown>, place = "redis") {
     const mark = await observer.api.mark(`cluster://p/${place}`, { allowTrace: true });
     await program();
-    const { findings, warnings, previous, unchecked, complete } = await observer.api.changes(mark.id);
-    assert.ok(complete);
-    const list = (all: typeof warnings) => all.map(({ rule, subject }) => `${rule} ${subject}`).sort();
+    const { findings, previous, unchecked, complete } = await observer.api.changes(mark.id);
+    assert.equal(complete, unchecked.length === 0);
+    const list = (all: typeof findings) => all.map(({ rule, subject }) => `${rule} ${subject}`).sort();
     return {
       findings: list(findings),
-      warnings: list(warnings),
       previous: previous.map(({ status }) => status),
       unchecked: `${unchecked ?? ""}`,
     };
@@ -86,20 +85,15 @@ describe("the warnings about wrong values", () => {
     "wrong-unit due",
     "wrong-unit packed:*",
   ];
-  const SILENT = { findings: [], warnings: [], previous: [], unchecked: "" };
+  const SILENT = { findings: [], previous: [], unchecked: "" };
 
   it("names the bugs in each type of Redis on an empty server", async () =>
-    assert.deepEqual(await run(() => writeShop(true)), { ...SILENT, warnings: BUGS }));
+    assert.deepEqual(await run(() => writeShop(true)), { ...SILENT, findings: BUGS }));
 
   it("is silent for correct runs, and then names each bug once, also at the end of a long list", async () => {
     await redis.rpush("outbox", ...times(1_500, (id) => JSON.stringify({ id: -id - 1, total: 1 })));
     for (const first of [0, 0, 12]) assert.deepEqual(await run(() => writeShop(false, first)), SILENT);
-    const findings = ["undecodable twice:*"];
-    assert.deepEqual(await run(() => writeShop(true, 24)), {
-      ...SILENT,
-      findings,
-      warnings: BUGS.filter((bug) => bug !== findings[0]),
-    });
+    assert.deepEqual(await run(() => writeShop(true, 24)), { ...SILENT, findings: BUGS });
   });
 
   it("remembers what has become usual, and does not blame the correction", async () => {
@@ -121,8 +115,8 @@ describe("the warnings about wrong values", () => {
       }
     };
     await write(false)();
-    const { findings, warnings } = await run(write(true));
-    assert.equal(findings.length + warnings.length, 6, `${warnings}`);
+    const { findings } = await run(write(true));
+    assert.equal(findings.length, 6, `${findings}`);
     assert.deepEqual(await run(write(true)), { ...SILENT, previous: times(6, () => "stillThere") });
     assert.deepEqual(await run(write(false)), { ...SILENT, previous: times(6, () => "gone") });
   });
@@ -136,7 +130,7 @@ describe("the warnings about wrong values", () => {
     const ids = times<number | string>(10_005, (id) => id);
     assert.deepEqual(await run(() => redis.rpush("ids", ...ids, "undefined")), {
       ...SILENT,
-      warnings: ["missing-value ids"],
+      findings: ["missing-value ids"],
     });
   });
 
@@ -152,9 +146,9 @@ describe("the warnings about wrong values", () => {
       }),
     }));
     for (const some of chunks(records, 3_000)) await tools.produce(topic, [...some]);
-    const { warnings, unchecked } = await observer.api.changes(mark.id, { limit: 1 });
+    const { findings, unchecked } = await observer.api.changes(mark.id, { limit: 1 });
     assert.deepEqual(unchecked, []);
-    assert.deepEqual(warnings.map(({ rule, uris }) => `${rule} ${uris.length}`).sort(), [
+    assert.deepEqual(findings.map(({ rule, uris }) => `${rule} ${uris.length}`).sort(), [
       "changed-shape 2",
       "duplicate-record 1",
     ]);
@@ -195,7 +189,7 @@ describe("the warnings about wrong values", () => {
     assert.deepEqual(await run(produce(false), place), SILENT);
     assert.deepEqual(await run(produce(true), place), {
       ...SILENT,
-      warnings: [`changed-shape ${topic}`, `wrong-unit ${topic}`],
+      findings: [`changed-shape ${topic}`, `wrong-unit ${topic}`],
     });
     assert.deepEqual(await run(produce(true), place), { ...SILENT, previous: ["stillThere", "gone"] });
     assert.deepEqual(await run(async () => {}, place), { ...SILENT, previous: ["unknown"] });

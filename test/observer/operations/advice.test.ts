@@ -86,7 +86,7 @@ describe("advice outside the editor", () => {
     const why = allowTraceTo(text("search them"));
     assert.equal(createRenderer("connectionString")(why), "Use --allow-trace to search them.");
     assert.match(createRenderer("commandLine")(why), /^Use --allow-trace .* field “allowTrace”/);
-    assert.equal(createRenderer("agent")(why), inEnglish(why));
+    assert.match(createRenderer("agent")(why), /^Set “allowTrace” to search them. .* only the user can allow/);
   });
 
   it("changes no name or stored error that looks like advice", () => {

@@ -58,7 +58,7 @@ export function describeChanges(port: () => number): void {
       const { id } = await api.mark(`${TOP}/units`);
       const times = `${Math.round(Date.now() / 1_000)}, ${Date.now() * 1_000}`;
       await run(`INSERT INTO units.logins (id, since, until) VALUES ('undefined', ${times}) USING TTL 3600000`);
-      const sentences = (await api.changes(id)).warnings.map(({ text }) => text).join("\n");
+      const sentences = (await api.changes(id)).findings.map(({ text }) => text).join("\n");
       await run("DROP KEYSPACE units");
       for (const expected of [
         /1,000 times 1 h/,

@@ -57,7 +57,7 @@ export function describeChanges(port: () => number): void {
       for (const first of [0, 4]) await insert("twice", first, { customer: 1 });
       await db.collection("replaced").replaceOne({ orderId: 1 }, { status: "paid" });
       assert.deepEqual(
-        (await api.changes(id)).warnings.map(({ rule, subject, uris }) => `${subject} ${rule} ${uris.length}`).sort(),
+        (await api.changes(id)).findings.map(({ rule, subject, uris }) => `${subject} ${rule} ${uris.length}`).sort(),
         [
           "dates changed-shape 6",
           "future wrong-unit 6",

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { OwnNeighbour } from "../../../dev/servers/neighbours/neighbour";
 import { callManagement } from "../../../dev/servers/neighbours/rabbitmq-shop";
 import { coverageOf, coverageWarning } from "../../../src/core/coverage";
-import { listChanges, listConsumed, listWarnings, withApi } from "../../support/change-lines";
+import { listChanges, listConsumed, listFindings, withApi } from "../../support/change-lines";
 import { eventually } from "../../support/eventually";
 import { NEVER, say, using } from "../../support/session";
 import { connected } from "./connected";
@@ -102,7 +102,7 @@ export function comparesWithMark(server: () => OwnNeighbour): void {
         await channel.waitForConfirms();
       });
       const result = await api.changes(id);
-      assert.deepEqual(listWarnings(result), [
+      assert.deepEqual(listFindings(result), [
         "dead-letter attic",
         "unacknowledged forgotten",
         "unacknowledged looping",

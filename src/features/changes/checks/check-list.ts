@@ -23,6 +23,5 @@ export const CHECKS: readonly ListedCheck[] = [
     rules: ["missing-value", "changed-shape", "wrong-unit", "undecodable", "duplicate-record"],
     check: wrongValues,
     recheck: stillHasSymptom,
-    isStrictOnly: true,
   },
 ];

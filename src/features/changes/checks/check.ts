@@ -22,8 +22,6 @@ export interface CheckedComparison {
   readonly isPaused: boolean;
   /** true: the program is known to have exited, although servers may still list its consumers */
   readonly hasEnded?: boolean;
-  /** true: the rules for values examine only the first batch of each kind */
-  readonly samplesValues?: boolean;
   readonly signal: AbortSignal;
 }
 
@@ -46,11 +44,9 @@ export interface ListedCheck {
   readonly check: Check;
   /** Without this, a place does not count as checked by the rule. */
   readonly needs?: PlaceContent;
-  /** Set for each rule or case that 0.3.0 lacks, so that neither its findings nor its gaps fail a check that passed. */
-  readonly isStrictOnly?: boolean;
   /** true: it also runs where nothing was written, since a run may only consume. */
   readonly runsWithoutChanges?: boolean;
-  /** true: it also gets the keys of a job queue that only received jobs, and has no warning. */
+  /** true: it also gets the keys of a job queue that only received jobs, and has no finding. */
   readonly seesIdleQueues?: boolean;
   /** For the findings of its rules that have a `symptom`. Any other is still there while one of its items is unchanged. */
   readonly recheck?: Recheck;

@@ -27,8 +27,6 @@ export interface ProgramState {
   readonly hasEnded?: boolean;
   /** true: a program was started more than once since the mark */
   readonly isRestarted?: boolean;
-  /** As in `CheckedComparison`. */
-  readonly samplesValues?: boolean;
 }
 
 const RESTARTED = gap(text("A program ran twice since the mark, so duplicates are not reported."));
@@ -92,20 +90,18 @@ export class CheckedPlace implements Comparison {
   }
 
   private async runCheck(
-    { rules, needs, isStrictOnly }: ListedCheck,
+    { rules, needs }: ListedCheck,
     check: RunCheck | Failure,
     changes: readonly Change[],
-    { isPaused = false, hasEnded, isRestarted, samplesValues }: ProgramState,
+    { isPaused = false, hasEnded, isRestarted }: ProgramState,
     signal: AbortSignal,
   ): Promise<CheckResult> {
     const result = isFailure(check)
       ? check
-      : await check({ changes, isPaused, hasEnded, samplesValues, signal }).catch(orFailure(signal));
+      : await check({ changes, isPaused, hasEnded, signal }).catch(orFailure(signal));
     if (isFailure(result)) return { findings: [], gaps: [unchecked(result)] };
     const applies = (rule: RuleId) => !isRestarted || rule !== "duplicate-record";
-    const findings = result.findings
-      .filter(({ rule }) => applies(rule))
-      .map((finding) => ({ isStrictOnly, ...finding }));
+    const findings = result.findings.filter(({ rule }) => applies(rule));
     return {
       ...result,
       findings,

@@ -45,7 +45,7 @@ const check: Check = {
   },
 };
 
-/** A line for each library whose keys have changed, but whose queues are not read. As a gap, it would fail each strict check. */
+/** A line for each library whose keys have changed, but whose queues are not read. As a gap, it would fail each check. */
 function* listUnsupported(changes: readonly Change[]): Generator<void, readonly QueueActivity[]> {
   const found = new Map<string, QueueActivity>();
   for (const [at, { address, name }] of changes.entries()) {
@@ -90,4 +90,4 @@ const recheck: Recheck = async ({ rule, symptom = {}, items }, { host, mark, que
 };
 
 /** It runs before the other checks, which do not get the keys of its `queues`. */
-export const JOBS: ListedCheck = { rules: RULES, check, recheck, isStrictOnly: true };
+export const JOBS: ListedCheck = { rules: RULES, check, recheck };

@@ -11,21 +11,18 @@ export const UNREAD_WORK: readonly ListedCheck[] = [
     check: kafkaGroups,
     recheck: recheckGroup,
     needs: "records",
-    isStrictOnly: true,
     runsWithoutChanges: true,
   },
   {
     rules: ["unconsumed", "unacknowledged"],
     check: redisStreams,
     recheck: recheckStream,
-    isStrictOnly: true,
     runsWithoutChanges: true,
   },
   {
     rules: ["unconsumed", "unacknowledged", "unrouted"],
     check: rabbitQueues,
     recheck: recheckQueue,
-    isStrictOnly: true,
     runsWithoutChanges: true,
   },
 ];

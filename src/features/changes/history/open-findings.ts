@@ -28,8 +28,6 @@ const OPEN_FINDING = v.object({
   rule: v.picklist(Object.keys(CHANGE_RULES) as RuleId[]),
   subject: v.string(),
   searchText: v.optional(v.string()),
-  /** `isStrictOnly` of its finding. */
-  isWarning: v.optional(v.boolean()),
   symptom: v.optional(v.record(v.string(), v.union([v.string(), v.number(), v.boolean(), STRINGS]))),
   /** Paths, each with the result of `toFingerprint`. */
   items: v.array(v.tuple([STRINGS, v.string()])),
@@ -98,13 +96,12 @@ export class OpenFindings {
     await this.host.findingStore?.store(this.inMemory);
   }
 
-  restore({ id, rule, subject, searchText, isWarning, symptom, items }: OpenFinding, place: Address): Finding {
+  restore({ id, rule, subject, searchText, symptom, items }: OpenFinding, place: Address): Finding {
     const sentence = this.sentences.get(id) ?? describeWithoutValues({ rule, subject, symptom });
     return {
       rule,
       subject,
       searchText,
-      isStrictOnly: isWarning,
       symptom,
       text: sentence,
       items: items.map(([path]) => ({ address: { ...place, path } })),

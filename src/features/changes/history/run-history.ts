@@ -91,7 +91,7 @@ export class RunHistory {
       const id = toItemId(change.address);
       if (wanted.has(id)) byId.set(id, change);
     }
-    return found.map(({ rule, subject, searchText, isStrictOnly, symptom, items, text: sentence }) => {
+    return found.map(({ rule, subject, searchText, symptom, items, text: sentence }) => {
       const id = randomUUID();
       this.store.sentences.set(id, sentence);
       const own = items
@@ -99,7 +99,6 @@ export class RunHistory {
         .map((item) => ({ path: item.address.path, change: isChange(item) ? item : byId.get(toItemId(item.address)) }));
       return {
         ...{ id, server: place.server, location: place.address.path, rule, subject, searchText, symptom },
-        isWarning: isStrictOnly,
         items: own.map(({ path, change }) => [path, toFingerprint(change?.after)]),
         hasMoreItems: items.length > max,
         siblings: [...new Set(own.flatMap(({ change }) => (change ? toSiblingKey(change.name) : [])))],

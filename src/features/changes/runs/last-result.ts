@@ -85,7 +85,7 @@ export function toLastResult(
     changes: added + changed + deleted,
     excluded: sumExcluded(excluded),
     ignored,
-    isPartial: !isComplete(report.coverage) || report.unchecked.length > 0,
+    isPartial: !isComplete(report.coverage),
     findings: toList(listOpenFindings(report), (finding) => ({
       rule: finding.rule,
       severity: finding.severity,

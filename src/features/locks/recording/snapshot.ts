@@ -79,8 +79,8 @@ export type HoldRule =
   | "lock-not-released"
   | "lock-unsafe";
 
-/** Whether a rule fails a check only with `--strict`. */
-export const isStrictRule = (rule: string): boolean => rule === "lock-not-released" || rule === "lock-unsafe";
+/** Whether a later release may still clear a finding of this rule. */
+export const mayBeCleared = (rule: string): boolean => rule === "lock-not-released" || rule === "lock-unsafe";
 
 /** A bug in the use of a lock. Its repetitions on the same lock are counted, and the first is described. */
 export interface LockFinding extends Leveled {

@@ -240,16 +240,13 @@ describe("the verdict of a job queue", () => {
     // As Huey 3.5.6 and SAQ 0.26.4 name them.
     await edit(() => Promise.all([client.lpush("huey.redis.shop", "job"), client.lpush("saq:default:queued", "job")]));
     const check = (path: string, ...flags: string[]) => run("lag", server.url + path, "--check", ...flags);
-    const { code, stderr } = await check("", "--strict");
+    const { code, stderr } = await check("");
     assert.equal(code, 3);
     for (const library of ["Huey", "SAQ"])
       assert.match(stderr, new RegExp(`${library} in database 3: This library is not supported`));
-    assert.deepEqual([(await check("")).code, (await check("/1", "--strict")).code], [0, 0]);
+    assert.equal((await check("/1")).code, 0);
     assert.match((await run("jobs", server.url)).stderr, /No job queue was found.*Huey/s);
     await replay("bullmq", "later");
-    assert.deepEqual(
-      [(await check("/3", "--strict")).code, (await check("", "--strict", "--groups", "invoices")).code],
-      [3, 0],
-    );
+    assert.deepEqual([(await check("/3")).code, (await check("", "--groups", "invoices")).code], [3, 0]);
   });
 });

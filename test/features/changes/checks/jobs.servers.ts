@@ -11,7 +11,7 @@ import { createPlainObserver, TEXT_ADDRESSES } from "../../../../src/observer/pl
 import { listScenarios, PROGRAMS } from "../../../core/frameworks/job-queues/programs";
 import { loadRecording, replayScenario } from "../../../core/frameworks/job-queues/replay";
 import type { ScenarioName } from "../../../core/frameworks/job-queues/scenarios";
-import { listWarnings } from "../../../support/change-lines";
+import { listFindings } from "../../../support/change-lines";
 import { eventually } from "../../../support/eventually";
 import { NEVER } from "../../../support/session";
 import { type OwnServer, ownServer, writer } from "../../../systems/redis/own-server";
@@ -71,10 +71,7 @@ describe("the jobs of a run", () => {
         try {
           await waitForClients(loadRecording(library, scenario).clients.length);
           const result = await api().changes(id, { ended: true });
-          assert.deepEqual(
-            [listWarnings(result), result.findings, result.unchecked],
-            [expected ? [expected] : [], [], []],
-          );
+          assert.deepEqual([listFindings(result), result.unchecked], [expected ? [expected] : [], []]);
           assert.deepEqual(
             result.groups.flatMap(({ unusual = [] }) => unusual),
             [],
@@ -82,11 +79,11 @@ describe("the jobs of a run", () => {
           if (scenario === "prefix") assert.match(listLines(result).join(), /invoices: 1 delayed, 2 waiting$/);
           if (!expected) return;
           const hasError = expected.startsWith("failed") && !WITHOUT_ERROR.includes(title);
-          assert.match(result.warnings[0]?.text ?? "", hasError ? /charge.*card declined/i : /charge/i);
+          assert.match(result.findings[0]?.text ?? "", hasError ? /charge.*card declined/i : /charge/i);
           // Binary messages cannot be masked.
-          if (library !== "asynq") assert.doesNotMatch(await ask({ id }), /^warning .*withheld/m);
+          if (library !== "asynq") assert.doesNotMatch(await ask({ id }), /^finding .*withheld/m);
           const idle = await api().changes(await mark());
-          assert.deepEqual([idle.warnings, listStatuses(idle)], [[], ["stillThere"]]);
+          assert.deepEqual([idle.findings, listStatuses(idle)], [[], ["stillThere"]]);
           await redis.flushall();
           assert.deepEqual(listStatuses(await api().changes(await mark())), ["gone"]);
         } finally {
@@ -120,7 +117,7 @@ describe("the jobs of a run", () => {
         const id = await mark();
         await work(errors, { removeOnComplete: isRemoved, removeOnFail: isRemoved });
         const result = await api().changes(id);
-        return [...listLines(result), ...listWarnings(result), ...listStatuses(result)];
+        return [...listLines(result), ...listFindings(result), ...listStatuses(result)];
       };
       assert.deepEqual(await run("", "", "", "card declined", "", "", ""), [
         "invoices: 6 finished, 1 failed",
@@ -138,7 +135,7 @@ describe("the jobs of a run", () => {
     await work(failFourth(1_100), REMOVED);
     const result = await api().changes(id);
     assert.deepEqual(
-      [listLines(result), listWarnings(result), result.unchecked],
+      [listLines(result), listFindings(result), result.unchecked],
       [["invoices: 1,099 finished, 1 failed"], ["failed-job invoices"], []],
     );
     assert.deepEqual(listStatuses(await api().changes(await mark())), ["stillThere"]);
@@ -147,7 +144,7 @@ describe("the jobs of a run", () => {
   it("calls a failed job gone after a clean-up, although its event remains", async () => {
     const id = await mark();
     await work(["card declined"]);
-    assert.deepEqual(listWarnings(await api().changes(id)), ["failed-job invoices"]);
+    assert.deepEqual(listFindings(await api().changes(id)), ["failed-job invoices"]);
     const queue = new Queue("invoices", { connection: { host: "127.0.0.1", port: server.port }, prefix: "shop" });
     await queue.remove("1").finally(() => queue.close());
     assert.deepEqual(listStatuses(await api().changes(await mark())), ["gone"]);
@@ -161,17 +158,17 @@ describe("the jobs of a run", () => {
     };
     assert.deepEqual((await run(5, REMOVED)).unchecked, []);
     const trimmed = await run(150, REMOVED);
-    assert.deepEqual([listWarnings(trimmed), listStatuses(trimmed)], [[], ["unknown"]]);
+    assert.deepEqual([listFindings(trimmed), listStatuses(trimmed)], [[], ["unknown"]]);
     assert.match(trimmed.unchecked.join(), /^Failed jobs may be missing: the queue removes them/);
     // A queue that keeps its failed jobs needs no events.
     const kept = await run(150, { removeOnComplete: true });
-    assert.deepEqual([listWarnings(kept), kept.unchecked], [["failed-job invoices"], []]);
+    assert.deepEqual([listFindings(kept), kept.unchecked], [["failed-job invoices"], []]);
   });
 
   it("reads Celery's compressed results, and has a gap for those that it cannot read", async () => {
     const id = await mark();
     await replayScenario(server.port, "celery", "compressed");
-    assert.match((await api().changes(id)).warnings[0]?.text ?? "", /charge.*card declined/);
+    assert.match((await api().changes(id)).findings[0]?.text ?? "", /charge.*card declined/);
     const next = await mark();
     const client = writer(server);
     try {
@@ -220,14 +217,14 @@ describe("the jobs of a run", () => {
     const client = writer(server);
     const [job = ""] = await client.zrange("rq:scheduled:invoices", "0", "0");
     await client.zadd("rq:scheduled:invoices", 1, job).finally(() => client.disconnect());
-    assert.deepEqual(listWarnings(await api().changes(id)), ["failed-job invoices"]);
+    assert.deepEqual(listFindings(await api().changes(id)), ["failed-job invoices"]);
   });
 
   it("folds the keys for agents, and quotes only errors without a masked part", async () => {
     const [id, strict] = [await mark(), await mark("strict")];
     await work(["", "card declined", 'rejected {"salary":"canary-1"}']);
     const [folded, listed] = [await ask({ id }), await ask({ id, within: "cluster://shop/redis/0" })];
-    assert.match(folded, /^warning .*Task: charge\. Error: card declined/m);
+    assert.match(folded, /^finding .*Task: charge\. Error: card declined/m);
     assert.match(folded, /^jobs .*invoices: 1 finished, 2 failed/m);
     assert.deepEqual(
       [folded, listed].map((report) => report.includes("invoices:meta")),

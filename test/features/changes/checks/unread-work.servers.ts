@@ -5,7 +5,7 @@ import type { Redis } from "ioredis";
 import { servers } from "../../../../dev/servers/shared";
 import type { ApiChanges } from "../../../../src/api";
 import { openObserver, type StandaloneObserver } from "../../../../src/standalone";
-import { listConsumed, listWarnings } from "../../../support/change-lines";
+import { listConsumed, listFindings } from "../../../support/change-lines";
 import { eventually } from "../../../support/eventually";
 import { Tools } from "../../../systems/kafka/tools";
 import { type OwnServer, ownServer, writer } from "../../../systems/redis/own-server";
@@ -49,7 +49,7 @@ describe("unread work in Kafka", () => {
     });
     await eventually(async () => assert.equal(read, records)).finally(() => consumer.disconnect());
     const result = await api.changes(id);
-    assert.deepEqual([result.changes, result.findings, result.complete], [[], [], true]);
+    assert.deepEqual([result.changes, result.complete], [[], true]);
     return result;
   }
 
@@ -57,7 +57,7 @@ describe("unread work in Kafka", () => {
     const topic = await fill("short");
     const [first, second, corrected] = [await run(topic, 40, 0), await run(topic, 3, 0), await run(topic, 3, 1)];
     assert.deepEqual(listConsumed(first), [`${topic} committed 37 of 40 records of ${topic}`]);
-    assert.deepEqual([first, second, corrected].map(listWarnings), [
+    assert.deepEqual([first, second, corrected].map(listFindings), [
       [`commit-short ${topic}`],
       [`commit-short ${topic}`],
       [],
@@ -69,10 +69,10 @@ describe("unread work in Kafka", () => {
     const topic = await fill("forgotten");
     await tools.commit(topic, topic, [1, 1, 1]);
     const result = await run(topic, 37);
-    assert.deepEqual(listWarnings(result), [`unconsumed ${topic}`]);
+    assert.deepEqual(listFindings(result), [`unconsumed ${topic}`]);
     assert.deepEqual(listConsumed(result), [`${topic} committed 0 of 37 records of ${topic}`]);
     const idle = await api.changes((await api.mark(`cluster://p/kafka/topics/${topic}`)).id);
-    assert.deepEqual([listWarnings(idle), listStatuses(idle)], [[], ["unconsumed stillThere"]]);
+    assert.deepEqual([listFindings(idle), listStatuses(idle)], [[], ["unconsumed stillThere"]]);
   });
 });
 
@@ -126,11 +126,11 @@ describe("unread work in Redis streams", () => {
   it("names an entry that stays pending, until it is acknowledged", async () => {
     await run([create(), add]);
     const failed = await run([work(7, 2)]);
-    assert.deepEqual([failed.changes, listWarnings(failed)], [[], ["unacknowledged jobs/mail"]]);
+    assert.deepEqual([failed.changes, listFindings(failed)], [[], ["unacknowledged jobs/mail"]]);
     assert.deepEqual(listConsumed(failed), ["mail acknowledged 6 of 7 entries of jobs"]);
-    assert.doesNotMatch(JSON.stringify(failed.warnings), /canary/);
+    assert.doesNotMatch(JSON.stringify(failed.findings), /canary/);
     const next = await run([add, work(7)]);
-    assert.deepEqual([listWarnings(next), listStatuses(next)], [[], ["unacknowledged stillThere"]]);
+    assert.deepEqual([listFindings(next), listStatuses(next)], [[], ["unacknowledged stillThere"]]);
     assert.deepEqual(listStatuses(await run([work(1, undefined, "0")])), ["unacknowledged gone"]);
   });
 
@@ -145,12 +145,12 @@ describe("unread work in Redis streams", () => {
   };
   for (const [name, [steps, rule]] of Object.entries(RUNS))
     it(`reports ${rule ?? "nothing"} for ${name}`, async () =>
-      assert.deepEqual(listWarnings(await run(steps)), rule ? [`${rule} jobs/mail`] : []));
+      assert.deepEqual(listFindings(await run(steps)), rule ? [`${rule} jobs/mail`] : []));
 
   it("leaves a live worker alone, unless it gets the same entry again and again", async () => {
-    assert.deepEqual(listWarnings(await run([create(), add, work(3, 2)], { staysConnected: true })), []);
+    assert.deepEqual(listFindings(await run([create(), add, work(3, 2)], { staysConnected: true })), []);
     const loop = Array.from({ length: 12 }, () => work(1, 0, "0"));
-    assert.deepEqual(listWarnings(await run(loop, { staysConnected: true })), ["unacknowledged jobs/mail"]);
+    assert.deepEqual(listFindings(await run(loop, { staysConnected: true })), ["unacknowledged jobs/mail"]);
   });
 
   it("counts anew in a stream that the run has deleted first", async () => {

@@ -77,7 +77,7 @@ describe("a lag verdict in all front ends", () => {
   it("has no cause for a user who may not read the past, and fails the same check", async () => {
     const { result } = await show({ ...dropped, isDenied: true });
     const { cause, checked = "" } = result.groups[0]?.verdict ?? {};
-    assert.deepEqual([cause, result.complete, checkLag(result, true)], [undefined, true, ["billing is STOPPED."]]);
+    assert.deepEqual([cause, result.complete, checkLag(result)], [undefined, true, ["billing is STOPPED."]]);
     assert.match(checked, /Not known: the members' joins/);
   });
 
@@ -87,7 +87,7 @@ describe("a lag verdict in all front ends", () => {
       members: () => [],
       row: (_, index) => (index ? { committed: undefined, lag: undefined, isUnread: true } : {}),
     });
-    assert.deepEqual([result.complete, checkLag(result, true)], [true, []]);
+    assert.deepEqual([result.complete, checkLag(result)], [true, []]);
     assert.match(texts.terminal, /NO_COMMIT +≥0.*1,431 records/s);
   });
 });

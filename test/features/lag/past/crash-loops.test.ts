@@ -151,7 +151,7 @@ describe("a consumer that starts from the beginning each time", () => {
 
   it("is STALLED in every first look, since it never gets beyond offset 9", async () => {
     for (const group of await lookRepeatedly(crashing, 120, 132, 1)) {
-      assert.deepEqual([group.verdict.state, group.isFromPast, group.cause?.id], ["STALLED", false, "bad-record"]);
+      assert.deepEqual([group.verdict.state, group.cause?.id], ["STALLED", "bad-record"]);
       assert.match(sayVerdict(group), /^orders\/0: Never gets beyond offset 9/);
       const stalls = group.story?.(0).events.filter(({ kind, to }) => kind === "stall" && to === undefined);
       assert.deepEqual(

@@ -97,8 +97,8 @@ describe("the first look at a group with a past", () => {
   ];
   for (const [state, title, script, second] of cases) {
     it(`is ${state} if ${title}`, async () => {
-      const { verdict, isFromPast } = await look(script, second);
-      assert.deepEqual([verdict.state, isFromPast], [state, false], inEnglish(verdict.text));
+      const { verdict } = await look(script, second);
+      assert.equal(verdict.state, state, inEnglish(verdict.text));
     });
   }
 
@@ -156,10 +156,9 @@ describe("the first look at a group with a past", () => {
     ["FALLING_BEHIND", { partitions: [slow] }],
     ["TXN_BLOCKED", { partitions: [steady(600)], openAt: 6_000n }],
   ] as const) {
-    it(`is ${state} at once, which fails a check only when samples show it too`, async () => {
+    it(`is ${state} at once, and stays so`, async () => {
       const seen = await new World(script, NOW).follow(65);
       assert.deepEqual(listStates(seen), [state]);
-      assert.deepEqual([seen[0]?.isFromPast, seen.at(-1)?.isFromPast], [true, false]);
     });
   }
 });

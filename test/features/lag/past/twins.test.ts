@@ -48,8 +48,8 @@ describe("a rebalance", () => {
   const stackDown: Offsets = (s) => (s < 990 ? steady()(Math.min(s, 600)) : [6_000, 6_003 + s - 990]);
 
   it("does not hide a consumer that hangs", async () => {
-    const { verdict, isFromPast } = await look({ partitions: [steady(600)], more });
-    assert.deepEqual([verdict.state, verdict.lastProgressAt, isFromPast], ["STALLED", toTime(600), false]);
+    const { verdict } = await look({ partitions: [steady(600)], more });
+    assert.deepEqual([verdict.state, verdict.lastProgressAt], ["STALLED", toTime(600)]);
   });
 
   it("is no alarm in a group that keeps up, starts after a stop, or works through another partition", async () => {
@@ -115,9 +115,9 @@ describe("a partition with records, but without a commit", () => {
     row: (_, index) => (index ? { committed: undefined, lag: undefined, member } : {}),
   });
 
-  it("is STOPPED if nobody has got it for minutes, which fails a check once samples show it", async () => {
+  it("is STOPPED if nobody has got it for minutes", async () => {
     const seen = await new World(added(600), NOW).follow(30);
-    assert.deepEqual([listStates(seen), seen[0]?.isFromPast, seen.at(-1)?.isFromPast], [["STOPPED"], true, false]);
+    assert.deepEqual(listStates(seen), ["STOPPED"]);
     assert.match(inEnglish(seen[0]?.verdict.text ?? assert.fail()), /^orders\/1: Not assigned.* 402 records/);
   });
 

@@ -121,7 +121,7 @@ describe("changes in Kafka", () => {
     const topic = await createTopic("left-open");
     const producer = tools.client.producer({ transactionalId: topic, idempotent: true, transactionTimeout: 900_000 });
     const { id } = await api.mark(toUri(topic));
-    const listRules = async (ended: boolean) => (await api.changes(id, { ended })).warnings.map(({ rule }) => rule);
+    const listRules = async (ended: boolean) => (await api.changes(id, { ended })).findings.map(({ rule }) => rule);
     try {
       await producer.connect();
       const transaction = await producer.transaction();

@@ -468,10 +468,7 @@ describe("the Changes panel", () => {
   });
 
   it("draws the user's level, counts what is ignored, and names an invalid setting", async () => {
-    const found: Finding[] = [
-      { ...finding, isStrictOnly: true },
-      { ...finding, rule: "no-expiry" },
-    ];
+    const found: Finding[] = [finding, { ...finding, rule: "no-expiry" }];
     const rules = { "lock-left": "error", "no-expiry": "off", typo: "off" };
     const { summary, overview, missing } = await openPanel(
       [],

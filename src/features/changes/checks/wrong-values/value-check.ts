@@ -29,31 +29,18 @@ const TOO_MANY_TOPICS = text(
   count(MAX_SAMPLED_TOPICS),
 );
 
-const SAMPLED = text(
-  "Without {0}, {1} examines at most {2} values of one kind.",
-  "--check",
-  "--jsonl",
-  count(MAX_BATCH_VALUES),
-);
 const TOO_MANY_REPEATS = text("Too many values look alike to compare them all.");
 
 export const wrongValues: Check = {
   start(host, mark) {
     const store = getOpenFindings(host);
     const earlier = store.list([store.locate(mark.address)]).flat();
-    return async ({ changes, samplesValues = false, signal }) => {
+    return async ({ changes, signal }) => {
       const run = { from: mark.takenAt, to: Date.now() };
       const formats = await checkFormats(host, mark, changes, signal);
       const names = await inSlices(findMissingNames(changes, mark.listMarked()), signal);
       const reported = { earlier, misnamed: toItems(names), malformed: toItems(formats.findings) };
-      const check = new ValueCheck(
-        mark,
-        await createValueReader(host, mark, signal),
-        run,
-        reported,
-        samplesValues,
-        signal,
-      );
+      const check = new ValueCheck(mark, await createValueReader(host, mark, signal), run, reported, signal);
       const result = await check.judgeAll(changes);
       return { ...result, findings: [...names, ...result.findings] };
     };
@@ -78,7 +65,6 @@ class ValueCheck {
     private readonly reader: ValueReader,
     private readonly run: RunTime,
     private readonly reported: Reported & { readonly malformed: ReadonlySet<FindingItem> },
-    private readonly samplesValues: boolean,
     private readonly signal: AbortSignal,
   ) {}
 
@@ -118,11 +104,11 @@ class ValueCheck {
     const changes = await inSlices(this.listRewritten(group), this.signal);
     const judges = new Map<string | undefined, BatchJudge>();
     let olderByPattern: ReadonlyMap<string | undefined, FlatValue[]> | undefined;
-    const ordered = changes.length > MAX_BATCH_VALUES && !this.samplesValues ? mixBlocks(changes) : changes;
+    const ordered = changes.length > MAX_BATCH_VALUES ? mixBlocks(changes) : changes;
     for await (const { written, older, skipped, isLast } of this.reader.readBatches(ordered)) {
       for (const [why, items] of skipped) this.addGap(group, why, items);
       if (!written.length) continue;
-      const isOnly = (isLast || this.samplesValues) && !olderByPattern;
+      const isOnly = isLast && !olderByPattern;
       olderByPattern ??= Map.groupBy(await this.addOlder(group, older), toOwnPattern);
       for (const [pattern, own] of Map.groupBy(written, toOwnPattern)) {
         const subject = pattern ?? group.subject;
@@ -133,7 +119,6 @@ class ValueCheck {
       }
       for (const rule of ["changed-shape", "wrong-unit", "undecodable"] as const) this.applied.add(rule);
       if (mayRepeat(type)) this.applied.add("duplicate-record");
-      if (this.samplesValues && !isLast) return this.addGap(group, SAMPLED);
     }
     await this.collectRepeats(group, changes, judges);
     for (const judge of judges.values()) await this.report(judge.subject, judge.listFaults(changes));

@@ -3,7 +3,7 @@
 import type { LockName } from "../../../../core/contract/locks";
 import { type Text, text } from "../../../../core/text";
 import { type Act, labelWorker } from "../holds/hold";
-import { type HoldRule, isStrictRule, type LockFinding, type Occurrence } from "../snapshot";
+import type { HoldRule, LockFinding, Occurrence } from "../snapshot";
 import type { Worker } from "../worker";
 
 /** Max findings of each rule. */
@@ -34,8 +34,7 @@ export class Findings {
     const key = formatKey(locks, found.rule);
     const earlier = this.all.get(key);
     if (!earlier && this.isFull(found.rule)) {
-      // A partial result would fail a check that these rules must not fail.
-      this.hasDropped ||= !isStrictRule(found.rule);
+      this.hasDropped = true;
       return false;
     }
     if (!earlier) this.sizes.set(found.rule, (this.sizes.get(found.rule) ?? 0) + 1);

@@ -1,5 +1,4 @@
 import { type Address, containsAddress } from "../../../../core/address";
-import type { Gap } from "../../../../core/contract/coverage";
 import { gapText } from "../../../../core/coverage";
 import { text } from "../../../../core/text";
 import { formatPlace } from "../../../../core/wording/place-names";
@@ -9,11 +8,6 @@ import type { Sentence } from "../../../../webview/panel/protocol/sections";
 import type { TableWriter } from "../../frame/table-writer";
 import { toPlaceId } from "./change-texts";
 import type { ShownState } from "./run-context";
-
-export const listAllGaps = (state: ShownState): readonly Gap[] => [
-  ...listShownGaps(state),
-  ...(state.report?.unchecked ?? []),
-];
 
 /** What was not read or checked, each with a link that excludes its place. */
 export function buildWarnings(state: ShownState, grouped: GroupedReport | undefined, write: TableWriter): Sentence[] {
@@ -27,7 +21,7 @@ export function buildWarnings(state: ShownState, grouped: GroupedReport | undefi
     row: toPlaceId(place),
   });
   return [
-    ...listAllGaps(state).map((gap) => ({
+    ...listShownGaps(state).map((gap) => ({
       text: write.say(gapText(gap)),
       ...(gap.place && !isOwn(gap.place) && { link: toLink(gap.place) }),
     })),

@@ -9,6 +9,7 @@ import { findGroupPlace } from "../../../../features/changes/exclusion";
 import type { Finding } from "../../../../features/changes/finding";
 import { findSearchText } from "../../../../features/changes/groups";
 import type { MarkState } from "../../../../features/changes/runs/current-mark";
+import { listShownGaps } from "../../../../features/changes/runs/current-mark";
 import type { MonitorState, SubscribeOptions } from "../../../../features/subscription";
 import type { ExportedRows } from "../../../../observer/exports/exported-rows";
 import type { Choices } from "../../../../webview/panel/protocol/messages";
@@ -35,7 +36,7 @@ import { buildHeading, buildTabs, formatAnnouncement } from "./change-heading";
 import { buildIntroduction, buildOverview } from "./change-overview";
 import { addPreview, buildFacets, buildFrame, buildRows, describeExtent } from "./change-rows";
 import { toPlaceId } from "./change-texts";
-import { buildWarnings, listAllGaps } from "./change-warnings";
+import { buildWarnings } from "./change-warnings";
 import { indexFindings } from "./finding-lines";
 import { buildKeptOverview, NOT_KEPT } from "./kept-overview";
 import { ReportView } from "./report-view";
@@ -248,7 +249,9 @@ export class ChangesPanel<M extends ShownMark> implements PanelKind<MarkState<M>
     const target = this.view?.find(id);
     if (target) return target.change?.address ?? findGroupPlace(target.group.group.first, target.group.group.name);
     const sources = state.report?.consumed.map(({ address }) => address) ?? [];
-    return [...sources, ...listAllGaps(state).flatMap(({ place }) => place ?? [])].find((one) => toPlaceId(one) === id);
+    return [...sources, ...listShownGaps(state).flatMap(({ place }) => place ?? [])].find(
+      (one) => toPlaceId(one) === id,
+    );
   }
 
   private addKnownPreview(row: Row, write: TableWriter): Row {

@@ -64,7 +64,7 @@ export function buildFindings(state: ShownState, report: JudgedReport, selected:
   const { findings, counts } = selected.grouped;
   const cards = buildCards([...findings], report, selected, write);
   const caveat = findCaveat(state);
-  const isPartial = !isComplete(report.coverage) || report.unchecked.length > 0;
+  const isPartial = !isComplete(report.coverage);
   const title = titleFindings(findings.size, { isPartial, hasUnchecked: listEarlier(report, "unknown").length > 0 });
   const isClean = !caveat && !findings.size && (countMade(counts) > 0 || report.consumed.length > 0);
   return {

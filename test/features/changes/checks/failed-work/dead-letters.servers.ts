@@ -7,14 +7,13 @@ import { reuseServer } from "../../../../support/reused-servers";
 import { connected } from "../../../../systems/rabbitmq/connected";
 import { ownServer, writer } from "../../../../systems/redis/own-server";
 
-/** The sentences of the `dead-letter` warnings of a run. */
+/** The sentences of the `dead-letter` findings of a run. */
 const listLetters = (system: string, url: string, run: () => Promise<unknown>) =>
   withApi({ system, url }, async (api) => {
     const { id } = await api.mark(`cluster://p/${system}`, { allowTrace: true });
     await run();
-    const { findings, warnings } = await api.changes(id);
-    assert.deepEqual(findings, []);
-    return warnings.flatMap(({ rule, text }) => (rule === "dead-letter" ? text : [])).sort();
+    const { findings } = await api.changes(id);
+    return findings.flatMap(({ rule, text }) => (rule === "dead-letter" ? text : [])).sort();
   });
 
 describe("new dead letters", () => {

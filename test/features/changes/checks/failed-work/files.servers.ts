@@ -87,7 +87,7 @@ describe("the files of a run in HDFS", () => {
     await runJobs();
     assert.deepEqual(listFindings(await taken.compare({ isPaused: true }, NEVER)), []);
     const { findings } = await taken.compare({}, NEVER);
-    assert.ok(findings.every(({ rule, isStrictOnly }) => rule === "unfinished-output" && isStrictOnly));
+    assert.ok(findings.every(({ rule }) => rule === "unfinished-output"));
     assert.deepEqual(
       toSentences(findings)
         .map((one) => one.replace(`/${TOP}/jobs`, ""))
@@ -150,11 +150,8 @@ describe("the files of a run in HDFS", () => {
     });
     assert.deepEqual(listFindings(report), ["overwritten-file text/ledger.csv"]);
     for (const other of [refused, outside]) {
-      const { changes, coverage, unchecked } = await other.compare({}, NEVER);
-      assert.deepEqual(
-        [Object.values(listTexts(changes)), coverage.gaps, unchecked.length],
-        [Array(6).fill(undefined), [], 1],
-      );
+      const { changes, coverage } = await other.compare({}, NEVER);
+      assert.deepEqual([Object.values(listTexts(changes)), coverage.gaps.length], [Array(6).fill(undefined), 1]);
       assert.ok(changes.some(({ note }) => note && say(note) === "Replaced, and shrank by 12 B"));
     }
     assert.ok(observer.connections().every((one) => observer.state(one).state === "connected"));
