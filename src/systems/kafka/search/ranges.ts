@@ -1,5 +1,5 @@
 import type { Gap } from "../../../core/contract/coverage";
-import { gap, mergeGaps } from "../../../core/coverage";
+import { mergeGaps } from "../../../core/coverage";
 import { Failure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
 
@@ -111,8 +111,7 @@ export function readCursor(cursor: string): SearchState {
     return {
       ranges,
       hasFound: hasFound === true,
-      // Cursors of earlier versions have only `damage`.
-      skipped: mergeGaps([...(skipped ?? ranges.flatMap(({ damage }: SearchRange) => (damage ? [gap(damage)] : [])))]),
+      skipped: mergeGaps([...skipped]),
       ...(typeof topicId === "string" ? { topicId } : {}),
     };
   } catch (cause) {

@@ -54,7 +54,6 @@ export const REORDERED = gap(
 /** Limits for what a scan reads twice. One document would not show a shift among equal ones, as a view without `_id` has. */
 const MAX_OVERLAP = { documents: 200, bytes: 256 * 1024 };
 
-const TIME_TYPES: readonly number[] = [TYPE.date, TYPE.timestamp];
 const IS_ARRAY = { $type: TYPE.array };
 
 /** Reads the documents that match a query, batch by batch, each of them once. */
@@ -74,9 +73,7 @@ export class BatchReader {
     // The layout is looked up again from time to time, and is a guess if the server is slow to tell it. A key of another
     // layout would match nothing, which looks like the end.
     const { key } = position;
-    // Cursors of release 0.4.0 lack `isTimed`.
-    const wasTimed = position.isTimed ?? (isTimed && TIME_TYPES.includes(key?.type ?? TYPE.null));
-    if (key && wasTimed !== isTimed) return { entries: [], gap: REORDERED };
+    if (key && (position.isTimed ?? false) !== isTimed) return { entries: [], gap: REORDERED };
     const batch = await this.readInLayout(position, size);
     return isTimed && batch.next ? { ...batch, next: { ...batch.next, isTimed } } : batch;
   }

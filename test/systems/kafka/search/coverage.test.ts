@@ -185,11 +185,4 @@ describe("the coverage of a Kafka search", () => {
     assert.match(say((await run()).why), /The topic t was truncated/);
     assert.deepEqual(hits, ["0@1", "0@2"]);
   });
-
-  it("continues a cursor of an earlier version, and keeps its warning", async () => {
-    const said = [{ index: 0, damage: verbatim("Damaged.") }];
-    const cursor = JSON.stringify({ topics: ["t"], ranges: "0 0 1 0 2 0 1  ", said, hasFound: true });
-    const { hits, run } = searchIn(new MemoryCluster({ t: [logOf([{ words: ["hit", "hit"] }])] }), { cursor });
-    assert.deepEqual([say((await run()).why), hits], ["Damaged.", ["0@0"]]);
-  });
 });
