@@ -10,7 +10,6 @@ import { filesEnding } from "./support/files";
 import { ANY_IMPORT, type Graph, importGraph } from "./support/import-graph";
 
 const SRC = join(__dirname, "../src");
-const read = (file: string) => readFileSync(join(SRC, file), "utf8");
 
 const BUNDLED_IMPORT = /^(?:import|export) (?!type )[^;]*from "(\.[^"]+)"/gm;
 
@@ -50,14 +49,6 @@ describe("imports in src", () => {
       imports.filter((file) => file.startsWith("observer/operations/")),
       [],
     );
-  });
-
-  it("lead to V8's flags only from the command line, which has a process of its own", () => {
-    const graph = importGraph(ANY_IMPORT);
-    const setsFlags = (file: string) => read(file).includes("setFlagsFromString");
-    const others = [...graph.keys()].filter((file) => !/^cli(\/|\.ts$)/.test(file));
-    assert.deepEqual(listReached(graph, others).filter(setsFlags), []);
-    assert.deepEqual(listReached(graph, ["cli/run.ts"]).filter(setsFlags), ["cli/young-generation.ts"]);
   });
 
   it("keep features and panels out of what activation loads", () => {

@@ -9,7 +9,6 @@ import { InvalidOption } from "../observer/operations/input";
 import { createPlainObserver } from "../observer/plain-host";
 import { type Invocation, parseArguments } from "./arguments";
 import { printDebugHint, printStacks, printsStacks } from "./bugs";
-import type { CommandName } from "./commands";
 import { COMMAND_LINE_PROFILE } from "./connection-address";
 import { Execution } from "./execution";
 import { EXIT } from "./exit-codes";
@@ -22,13 +21,10 @@ import { createTerminal, type Terminal } from "./output/terminal";
 import { readProfilesFile } from "./profiles-file";
 import { checkUnusedFlags } from "./unused-flags";
 import { UsageError } from "./usage-error";
-import { withBufferRoom, withYoungLimit } from "./young-generation";
 
 /** How long the end of the program waits for its connections to close. */
 const CLOSE_TIMEOUT_MS = 1_000;
 const MIN_NODE = 26;
-/** The commands that keep or move millions of items. They give up some speed for a lower peak of memory. */
-const MEMORY_LIMITED: ReadonlySet<CommandName> = new Set(["changes", "export", "import"]);
 
 /** Runs a command, prints its failure if it has one, and returns the exit code. */
 export async function run(args: readonly string[], io: Io): Promise<number> {
@@ -48,13 +44,9 @@ export async function run(args: readonly string[], io: Io): Promise<number> {
       describesContainers: invocation.format === "table",
       lineOutput: printsAll ? createLineOutput(io, terminal, progress) : undefined,
     };
-    const opened = target;
-    const execute = async () =>
-      invocation.command === "export" || invocation.import
-        ? new (await import("./transfer")).Transfer(opened, io, terminal, progress).run(invocation)
-        : new Execution(invocation, { ...opened, frontEnd }, io, terminal, progress).run();
-    const isLimited = MEMORY_LIMITED.has(invocation.command) || invocation.isRecording;
-    return await (isLimited ? withYoungLimit(execute) : withBufferRoom(execute));
+    return await (invocation.command === "export" || invocation.import
+      ? new (await import("./transfer")).Transfer(target, io, terminal, progress).run(invocation)
+      : new Execution(invocation, { ...target, frontEnd }, io, terminal, progress).run());
   } catch (error) {
     progress.clear();
     if (io.signal.aborted) return EXIT.interrupted;

@@ -1,8 +1,7 @@
-// Records the locks of the server at the URL in its first argument, with the heap that the second one names.
+// Records the locks of the server at the URL in its first argument.
 // It prints "ready", and its figures once its input ends.
 import { once } from "node:events";
 import { monitorEventLoopDelay } from "node:perf_hooks";
-import { withYoungLimit } from "../../../src/cli/young-generation";
 import { inEnglish } from "../../../src/core/text";
 import { LockReplay } from "../../../src/features/locks/recording/replay";
 import { RedisLocks } from "../../../src/systems/redis/locks/source";
@@ -73,5 +72,4 @@ async function main(url: string): Promise<void> {
   process.stdout.write(`${JSON.stringify(result)}\n`, () => process.exit(0));
 }
 
-const [url = "", heap] = process.argv.slice(2);
-void (heap === "limited" ? withYoungLimit(() => main(url)) : main(url));
+void main(process.argv[2] ?? "");

@@ -14,9 +14,6 @@ import { type Sent, sendTraffic, type Traffic } from "./traffic";
 const MAX_ADDED_MB = 100;
 const MAX_BLOCK_MS = 50;
 
-/** The command line limits the growth of V8's heap. The editor cannot. */
-type Heap = "limited" | "default";
-
 const keepsUp = ({ failure, catchUpMs }: Recorded): boolean => !failure && catchUpMs < 250;
 
 const nameUsual: Traffic["nameLock"] = (client, hold) => `lock:order:${client * 100 + (hold % 100)}`;
@@ -33,10 +30,9 @@ export async function run(options: BenchOptions): Promise<object> {
     smoke ? { rate: 2_000, seconds: 0.1, nameLock } : { rate, seconds, nameLock };
   try {
     const program = await bundle(server.dir, "recorder");
-    const record = (traffic: Traffic, heap: Heap = "limited") =>
-      recordTraffic(server, [program, server.url, heap], traffic);
-    const judge = async (traffic: Traffic, heap?: Heap) => {
-      const result = await record(traffic, heap);
+    const record = (traffic: Traffic) => recordTraffic(server, [program, server.url], traffic);
+    const judge = async (traffic: Traffic) => {
+      const result = await record(traffic);
       const met =
         result.holds === result.trueHolds &&
         keepsUp(result) &&
@@ -50,16 +46,16 @@ export async function run(options: BenchOptions): Promise<object> {
     };
     return await runParts(options, {
       steady: () => judge(plan(600)),
-      defaultHeap: async () => ({
-        steadyNames: await judge(plan(60), "default"),
-        newNames: await judge(plan(60, nameWithNewId), "default"),
+      oneMinute: async () => ({
+        steadyNames: await judge(plan(60)),
+        newNames: await judge(plan(60, nameWithNewId)),
       }),
       newNames: async () => ({
         onePattern: await judge(plan(60, nameWithNewId)),
         noPattern: await judge(plan(60, nameWithNewWord)),
       }),
       async unreleased() {
-        const recorded = await record({ ...plan(60, nameWithNewId), releases: false }, "default");
+        const recorded = await record({ ...plan(60, nameWithNewId), releases: false });
         await redisCli(server, ["FLUSHALL"]);
         return recorded;
       },
