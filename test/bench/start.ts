@@ -28,7 +28,6 @@ export async function benchShipped(rounds: number): Promise<object> {
     for (let round = 0; round < rounds; round++) activations.push(await activation(work));
     return {
       vsixBytes: statSync(vsix).size,
-      vsixLimit: 3_000_000,
       bundles: Object.fromEntries(bundles),
       activations,
     };

@@ -1,4 +1,5 @@
 import { type FileMetaData, parquetMetadata, type RowGroup } from "hyparquet";
+import pMap from "p-map";
 import type { Gap } from "../../core/contract/coverage";
 import type { Fact } from "../../core/contract/fact";
 import type { TableRemark } from "../../core/contract/search";
@@ -12,7 +13,6 @@ import type { ColumnStatistics } from "../column-statistics";
 import type { Steps } from "../read-ahead/steps";
 import { Reader } from "../reader";
 import { type ByteSource, type Column, type Row, type Rows, rowPage, type Table } from "../table";
-import { inParallel } from "./in-parallel";
 import { parquetFields } from "./lake/stored-fields";
 import { type Dialect, detectDialect } from "./parquet/dialect";
 import { interpretField, typeName } from "./parquet/meaning";
@@ -208,19 +208,23 @@ class ParquetTable implements Table {
     const rowBytes = rowSize(group, fields);
     const isLarge = rowBytes > LARGE_ROW_BYTES;
     fitting.expect(rowBytes);
-    return inParallel(fields, isLarge ? 1 : MAX_PARALLEL_COLUMNS, async (field) => {
-      if (slice.isOver) await slice.next(signal);
-      try {
-        fitting.check(isLarge ? rowSize(group, [field]) : 0);
-        await prefetch(field);
-        const column = await reader.cells(field, from, fitting.rows, signal);
-        fitting.take(column);
-        return column;
-      } catch (error) {
-        if (error instanceof DecodeError) return error;
-        throw error;
-      }
-    });
+    return pMap(
+      fields,
+      async (field) => {
+        if (slice.isOver) await slice.next(signal);
+        try {
+          fitting.check(isLarge ? rowSize(group, [field]) : 0);
+          await prefetch(field);
+          const column = await reader.cells(field, from, fitting.rows, signal);
+          fitting.take(column);
+          return column;
+        } catch (error) {
+          if (error instanceof DecodeError) return error;
+          throw error;
+        }
+      },
+      { concurrency: isLarge ? 1 : MAX_PARALLEL_COLUMNS },
+    );
   }
 }
 

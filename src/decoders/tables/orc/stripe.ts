@@ -1,8 +1,8 @@
+import pMap from "p-map";
 import { Budget, metadataTooLarge } from "../../budget";
 import { MAX_GAP_BYTES } from "../../read-ahead/file-plan";
 import type { Arrays } from "../../scratch";
 import type { ByteSource } from "../../table";
-import { inParallel } from "../in-parallel";
 import { Fields } from "./fields";
 import { ByteStream, type Decompress, MAX_FOOTER_BYTES, type StreamSource, unpackFooter } from "./streams";
 import type { OrcType } from "./types";
@@ -134,15 +134,19 @@ async function readHeads(
     requests.push({ begin, last, shared: heads.slice(first, next) });
   }
   const sources = new Map<string, StreamSource>();
-  await inParallel(requests, MAX_PARALLEL_HEADS, async ({ begin, last, shared }) => {
-    const bytes = await read(begin, last);
-    for (const { key, offset, length } of shared)
-      sources.set(key, {
-        head: bytes.subarray(offset - begin, offset - begin + length),
-        decompress,
-        read: (from, more) => read(offset + from, offset + Math.min(length, from + more)),
-        pause: () => call.pause(),
-      });
-  });
+  await pMap(
+    requests,
+    async ({ begin, last, shared }) => {
+      const bytes = await read(begin, last);
+      for (const { key, offset, length } of shared)
+        sources.set(key, {
+          head: bytes.subarray(offset - begin, offset - begin + length),
+          decompress,
+          read: (from, more) => read(offset + from, offset + Math.min(length, from + more)),
+          pause: () => call.pause(),
+        });
+    },
+    { concurrency: MAX_PARALLEL_HEADS },
+  );
   return sources;
 }

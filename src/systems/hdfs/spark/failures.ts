@@ -1,11 +1,13 @@
+import { Code, ConnectError } from "@connectrpc/connect";
 import type { Server } from "../../../core/contract/server";
 import { Failure } from "../../../core/failure";
 import { type Message, size, text } from "../../../core/text";
 import { nameField } from "../../../core/wording/advice";
 import { errorCode, requestFailure, serverWords } from "../../kit/network-failure";
-import { CallError, MAX_RESPONSE_BYTES } from "./channel";
+import { MAX_RESPONSE_BYTES } from "./channel";
 
-const [CANCELLED, PERMISSION_DENIED, UNIMPLEMENTED, UNAVAILABLE, UNAUTHENTICATED] = [1, 7, 12, 14, 16];
+/** What the statuses of HTTP stand for, when a gateway responds by itself. */
+const GATEWAY_CODES = [Code.Unauthenticated, Code.PermissionDenied, Code.Unavailable];
 
 const AVOID_DIFFERENT_FILES = text("Run the query here, or only on files that agree.");
 const CHECK_ADDRESS = text(
@@ -24,36 +26,43 @@ export function toSparkFailure(
   fields: Server["fields"],
   causes: readonly string[] = [],
 ): Failure {
-  if (error instanceof CallError) return explainStatus(error, name, causes);
   const closed = { fix: text("If it fails at once: {0}", CHECK_ADDRESS) };
-  if (/^ERR_HTTP2_(?:ERROR|SESSION_ERROR)$/.test(errorCode(error)))
-    return explainStatus(new CallError("notGrpc"), name);
+  const hungUp = () => new Failure({ code: "closed", what: text("{0} closed the connection.", name), ...closed });
+  if (error instanceof ConnectError) {
+    const { isWireError, code, rawMessage, cause } = error;
+    if (isWireError) return explainStatus(code, rawMessage, name, causes);
+    if (errorCode(cause)) return toSparkFailure(cause, name, fields);
+    if (code === Code.ResourceExhausted) return tooLarge(name);
+    // Without a status, the responses so far may be only a part.
+    if (/missing status|stream closed/.test(rawMessage)) return hungUp();
+    return explainStatus(GATEWAY_CODES.includes(code) ? code : Code.Unimplemented, rawMessage, name);
+  }
+  if (/^ERR_HTTP2_(?:ERROR|SESSION_ERROR)$/.test(errorCode(error))) return explainStatus(Code.Unimplemented, "", name);
   // A stream that its connection has taken along names the cause there.
   const cause = errorCode(error) === "ERR_HTTP2_STREAM_CANCEL" && error instanceof Error ? error.cause : undefined;
   if (cause) return toSparkFailure(cause, name, fields);
-  if (errorCode(error).startsWith("ERR_HTTP2_") || errorCode(error) === "ERR_STREAM_PREMATURE_CLOSE")
-    return new Failure({ code: "closed", what: text("{0} closed the connection.", name), ...closed });
+  if (errorCode(error).startsWith("ERR_HTTP2_") || errorCode(error) === "ERR_STREAM_PREMATURE_CLOSE") return hungUp();
   return requestFailure(error, { server: name, fields }, { closed });
 }
 
-function explainStatus({ status, message }: CallError, name: Message, causes: readonly string[] = []): Failure {
+const tooLarge = (name: Message): Failure =>
+  new Failure({
+    code: "tooLarge",
+    what: text("The result from {0} is larger than {1}.", name, size(MAX_RESPONSE_BYTES)),
+    fix: text("Ask for fewer rows."),
+  });
+
+function explainStatus(status: Code, message: string, name: Message, causes: readonly string[] = []): Failure {
   const why = message ? serverWords(findCause(message)) : undefined;
   switch (status) {
-    case "tooLarge":
-      return new Failure({
-        code: "tooLarge",
-        what: text("The result from {0} is larger than {1}.", name, size(MAX_RESPONSE_BYTES)),
-        fix: text("Ask for fewer rows."),
-      });
-    case "notGrpc":
-    case UNIMPLEMENTED:
+    case Code.Unimplemented:
       return new Failure({
         code: "protocol",
         what: text("{0} does not respond as Spark Connect.", name),
         why,
         fix: CHECK_ADDRESS,
       });
-    case UNAUTHENTICATED:
+    case Code.Unauthenticated:
       return new Failure({
         code: "authentication",
         what: text("{0} rejected the login.", name),
@@ -61,10 +70,10 @@ function explainStatus({ status, message }: CallError, name: Message, causes: re
         fix: text("Check the secret “{0}”.", "sparkToken"),
         field: "sparkToken",
       });
-    case PERMISSION_DENIED:
+    case Code.PermissionDenied:
       return new Failure({ code: "denied", what: text("{0} denied the request.", name), why });
-    case CANCELLED:
-    case UNAVAILABLE:
+    case Code.Canceled:
+    case Code.Unavailable:
       return new Failure({ code: "unavailable", what: text("{0} is not available.", name), why });
     default:
       return explainJobError(causes.length > 0 ? causes : [message], name);

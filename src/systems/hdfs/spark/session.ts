@@ -1,6 +1,7 @@
 // One session of Spark Connect. The messages are those of Spark's `base.proto`.
 
 import { randomUUID } from "node:crypto";
+import { ConnectError } from "@connectrpc/connect";
 import { tableFromIPC } from "@uwdata/flechette";
 import { noteActivity } from "../../../core/activity";
 import type { Server } from "../../../core/contract/server";
@@ -13,7 +14,7 @@ import { type Message, text } from "../../../core/text";
 import { formatHostPort, isLoopback } from "../../kit/fields";
 import type { SparkMethod } from "../allowed";
 import type { SparkAddress } from "./address";
-import { CallError, Channel } from "./channel";
+import { Channel } from "./channel";
 import { encodePlan } from "./encode-plan";
 import { toSparkFailure } from "./failures";
 import { Fields, integer, message, string } from "./protobuf";
@@ -192,7 +193,7 @@ class Session implements SparkSession {
       try {
         take(new Fields(response));
       } catch (error) {
-        throw new CallError("notGrpc", error instanceof Error ? error.message : "");
+        throw new ConnectError(error instanceof Error ? error.message : "");
       }
     };
     try {
@@ -205,9 +206,10 @@ class Session implements SparkSession {
 
   /** The messages of an error and its causes. The call's own status has only the first, such as "Failed merging schemas:". */
   private async fetchCauses(error: unknown, signal: AbortSignal): Promise<readonly string[]> {
-    if (!(error instanceof CallError)) return [];
+    const [info] = error instanceof ConnectError ? error.details : [];
+    if (!(info?.value instanceof Uint8Array)) return [];
     // The `errorId` is in the metadata of a `google.rpc.ErrorInfo`. Spark 3.5 sends none.
-    const metadata = new Fields(error.details).message(3).message(2).messages(3);
+    const metadata = new Fields(info.value).messages(3);
     const id = metadata.find((entry) => entry.string(1) === "errorId")?.string(2);
     if (!id) return [];
     return (await this.ask("FetchErrorDetails", string(3, id), signal)).messages(2).map((cause) => cause.string(2));

@@ -1,3 +1,4 @@
+import pMap from "p-map";
 import { combineSignals, shareActivity } from "../../../core/activity";
 import { throwIfAborted, withDeadline } from "../../../core/deadline";
 import { type Failure, hasCode, isFailure, orFailure } from "../../../core/failure";
@@ -81,14 +82,13 @@ export class Client {
     signal: AbortSignal,
   ): Promise<readonly (Buffer | Failure)[]> {
     const results: (Buffer | Failure)[] = [];
-    const queue = commands.entries();
     const ended = new AbortController();
     const until = combineSignals(signal, ended.signal);
-    const work = async (inner: AbortSignal) => {
-      for (const [index, fields] of queue) results[index] = await this.run(db, fields, inner);
+    const ask = (inner: AbortSignal) => async (fields: Fields, index: number) => {
+      results[index] = await this.run(db, fields, combineSignals(inner, until));
     };
     const outcome = await withDeadline(verbatim("MongoDB"), this.options.timeout() * OPTIONAL_SHARE, until, (inner) =>
-      Promise.all(Array.from({ length: MAX_PARALLEL_COMMANDS }, () => work(combineSignals(inner, until)))),
+      pMap(commands, ask(inner), { concurrency: MAX_PARALLEL_COMMANDS }),
     )
       .catch(orFailure(signal))
       .finally(() => ended.abort());

@@ -1,3 +1,4 @@
+import pMap from "p-map";
 import { type Address, child, segment } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import { chunks } from "../../../core/collections/chunks";
@@ -279,13 +280,8 @@ export class StreamLag implements LagSource {
 
 const CONSUMERS = text("The consumers");
 
-async function inBatches<T>(items: readonly T[], read: (batch: readonly T[]) => Promise<void>): Promise<void> {
-  const batches = chunks(items, BATCH).values();
-  const lanes = Array.from({ length: LANES }, async () => {
-    for (const batch of batches) await read(batch);
-  });
-  await Promise.all(lanes);
-}
+const inBatches = <T>(items: readonly T[], read: (batch: readonly T[]) => Promise<void>): Promise<unknown> =>
+  pMap(chunks(items, BATCH), read, { concurrency: LANES });
 
 const isGone = (failure: Failure): boolean =>
   hasCode(failure, "notFound") || /no such key|^NOGROUP/i.test(serverMessage(failure));

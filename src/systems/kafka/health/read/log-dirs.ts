@@ -1,3 +1,4 @@
+import pMap from "p-map";
 import type { Failure } from "../../../../core/failure";
 import { isFailure } from "../../../../core/failure";
 import { brokerName, type Cluster } from "../../client/cluster";
@@ -26,16 +27,15 @@ export class LogDirsCache {
     const readAt = (id: number): number => this.entries.get(id)?.readAt ?? -Number.MAX_SAFE_INTEGER;
     const oldest = performance.now() - computeMaxAge(partitions);
     const due = brokers.filter((id) => readAt(id) <= oldest).sort((one, other) => readAt(one) - readAt(other));
-    const queue = due.values();
     const hasTime = seriesBudget(cluster);
-    const work = async (): Promise<void> => {
-      for (const id of queue) {
-        const value = await probeWith(brokerName(cluster, id), cluster, (inner) => readLogDirs(inner, id, topics));
-        this.entries.set(id, { value, readAt: performance.now() });
-        if (!hasTime() && (isFailure(value) || due.every((one) => this.entries.has(one)))) break;
-      }
+    let lateFailures = 0;
+    const read = async (id: number): Promise<void> => {
+      if (!hasTime() && (lateFailures >= MAX_PARALLEL_BROKERS || due.every((one) => this.entries.has(one)))) return;
+      const value = await probeWith(brokerName(cluster, id), cluster, (inner) => readLogDirs(inner, id, topics));
+      this.entries.set(id, { value, readAt: performance.now() });
+      if (!hasTime() && isFailure(value)) lateFailures++;
     };
-    await Promise.all(Array.from({ length: MAX_PARALLEL_BROKERS }, work));
+    await pMap(due, read, { concurrency: MAX_PARALLEL_BROKERS });
     return new Map([...this.entries].map(([id, { value }]) => [id, value]));
   }
 }
