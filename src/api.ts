@@ -426,7 +426,7 @@ export type ApiJobState = "waiting" | "active" | "delayed" | "blocked" | "retryi
  * it was not read.
  */
 export interface ApiJobQueue
-  extends Pick<ApiGroupLag, "verdict" | "problem" | "past" | "events">,
+  extends Pick<ApiGroupLag, "verdict" | "problem" | "past" | "events" | "containers">,
     Readonly<Record<Exclude<ApiJobState, "waiting">, number | null>> {
   /** The queue's plain name, which other libraries, prefixes and databases may use too. */
   readonly group: string;
@@ -516,9 +516,9 @@ export interface ApiGroupActivity {
   /** Up to 20 of the present members, beginning with those that have no partition. */
   readonly members: readonly {
     readonly id: string;
-    /** The start of the client ID and the end of the member ID, such as `billing#3f2a`. */
+    /** The name in the texts: that of its container, or else the client ID and the end of its own, as in `billing#3f2a`. */
     readonly name: string;
-    /** The name in the texts. It is written for people, and can change in any release. */
+    /** The same text as `name`. */
     readonly displayName: string;
     readonly host: string;
     readonly joinedAt?: number;
@@ -532,6 +532,14 @@ export interface ApiGroupActivity {
     readonly symptom: "nothing" | "twice" | "slow";
     readonly text: string;
   }[];
+}
+
+/** What the container engine of this machine knows. It is absent if there is nothing to tell. */
+export interface ApiContainerFacts {
+  /** Sentences in addition to the cause, such as that a container is paused. */
+  readonly notes: readonly string[];
+  /** The latest exits and pauses, oldest first. */
+  readonly events: readonly { readonly at: number; readonly text: string }[];
 }
 
 export interface ApiGroupLag {
@@ -554,8 +562,8 @@ export interface ApiGroupLag {
      */
     readonly caveat?: string;
     /**
-     * Why a Kafka group has this verdict, or what is wrong in spite of it. A cause is given only if there is evidence
-     * for it, and it never fails a check.
+     * Why a Kafka group, or a consumer in a container, has this verdict, or what is wrong in spite of it. A cause is
+     * given only if there is evidence for it.
      */
     readonly cause?: { readonly id: string; readonly text: string; readonly fix: string };
     /** What was checked, if no cause was found for the trouble of a Kafka group. */
@@ -579,6 +587,7 @@ export interface ApiGroupLag {
   readonly partitions: readonly ApiPartitionLag[];
   /** The figures of a Redis stream's group, whose single partition has no offsets. */
   readonly stream?: ApiStreamGroup;
+  readonly containers?: ApiContainerFacts;
   readonly problem?: ApiLagProblem;
 }
 
@@ -641,6 +650,8 @@ export interface ApiLocks extends ApiCompleteness, ApiIgnored {
   readonly locks: readonly ApiLock[];
   /** The deadlocks in ZooKeeper that involve one of `locks` and are not ignored. It is absent if there are none. */
   readonly findings?: readonly ApiLockFinding[];
+  /** The events of the containers that hold the locks. */
+  readonly containers?: ApiContainerFacts;
   /** The parts that could not be read, such as a master that did not respond. */
   readonly missing: readonly ApiMissing[];
 }
@@ -691,6 +702,9 @@ export interface ApiLock extends ApiLevel {
   readonly heldForMs?: number;
   /** The holder as the lock library writes it, decoded if a serializer wrote it. It is absent if there is no holder. */
   readonly holder?: string;
+  /** The name of the container in which the holder runs. */
+  readonly container?: string;
+  readonly containers?: ApiContainerFacts;
   /** All holders. If nobody has a quorum, these are the clients that have acquired some of the masters. */
   readonly holders?: readonly ApiHolder[];
   /** The remaining time to live. It is null if the lock never expires or nobody holds it; `state` says which. */

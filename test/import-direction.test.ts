@@ -21,6 +21,16 @@ function importsIn(folder: string) {
 }
 
 describe("the direction of imports", () => {
+  it("never leads from the judging of lag to the display of its containers", () => {
+    const display = join("features", "lag", "containers", sep);
+    assert.ok(existsSync(join(SRC, display)));
+    const judging = importsIn("features/lag").filter(({ file }) => !file.startsWith(display));
+    assert.deepEqual(
+      judging.filter(({ target }) => target.startsWith(join(SRC, display))),
+      [],
+    );
+  });
+
   for (const [folder, forbidden] of Object.entries(FORBIDDEN)) {
     it(`never leads from ${folder} to ${forbidden.join(" or ")}`, () => {
       const imports = importsIn(folder);

@@ -41,7 +41,6 @@ export async function run(args: readonly string[], io: Io): Promise<number> {
     const printsAll = invocation.format === "jsonl" && !Number.isFinite(Number(invocation.options.limit));
     const frontEnd = {
       ...target.frontEnd,
-      describesContainers: invocation.format === "table",
       lineOutput: printsAll ? createLineOutput(io, terminal, progress) : undefined,
     };
     return await (invocation.command === "export" || invocation.import

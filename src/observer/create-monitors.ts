@@ -64,16 +64,19 @@ export function createMonitors(parts: MonitorsParts): Monitors {
     programs.lookAtPauses(connection);
     return programs.getFacts(connection);
   };
-  for (const service of [services.lag, services.locks])
-    service.prepare = (connection) => programs.containers?.look(connection);
+  services.locks.prepare = (connection) => programs.containers?.look(connection);
+  services.lag.readPrograms = async (connection) => {
+    await programs.containers?.look(connection);
+    return programs.getFacts(connection).programs;
+  };
   services.lag.listRuns = (connection) => programs.listRuns(connection);
-  services.lag.adjust = (snapshot, connection) => {
+  services.lag.markPrograms = (snapshot, connection) => {
     const [key, facts] = [pool.historyKey(connection), readPrograms(connection)];
     const own = { stoppedRuns: facts.stoppedRuns, edits: actions.list(connection) };
     if (key) getOrCreate(markers, key, () => new OwnActionMarker()).mark(snapshot, own);
     markPrograms(snapshot, facts, listLockWaits(services.locks.recordings));
-    return applyToLag(snapshot, readPolicy());
   };
+  services.lag.adjust = (snapshot) => applyToLag(snapshot, readPolicy());
   services.locks.adjust = (snapshot, connection) => {
     const recorded = services.locks.recordings.current(connection);
     if (recorded?.isRunning) attachWaiters(snapshot, recorded.recording);

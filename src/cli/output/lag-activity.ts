@@ -1,8 +1,7 @@
-import type { ApiGroupActivity, ApiGroupLag, ApiLag } from "../../api";
+import type { ApiGroupActivity, ApiLag } from "../../api";
 import { shown } from "../../core/bytes";
 import { duration, inEnglish } from "../../core/text";
 import { SYMPTOMS } from "../../features/lag/activity/activity";
-import type { WithContainerFacts } from "../../observer/operations/container-facts";
 import { formatParagraph } from "./table";
 import type { Channel } from "./terminal";
 import { formatClock, formatFigure } from "./values";
@@ -11,8 +10,7 @@ const MAX_NAMED_PARTITIONS = 4;
 
 /** The events, members and remarks of each named group, after an empty line. */
 export const formatActivities = ({ groups, takenAt }: ApiLag, out: Channel): readonly string[] =>
-  groups.flatMap((row: WithContainerFacts<ApiGroupLag>) => {
-    const { group, activity, containers } = row;
+  groups.flatMap(({ group, activity, containers }) => {
     if (!activity) return [];
     const events = [...activity.events, ...(containers?.events ?? [])].sort((one, other) => one.at - other.at);
     return formatActivity(group, { ...activity, events }, takenAt, out);
@@ -42,11 +40,11 @@ function formatActivity(
 }
 
 function formatMember(
-  { displayName, host, joinedAt, sessionTimeoutMs, partitions }: ApiGroupActivity["members"][number],
+  { name, host, joinedAt, sessionTimeoutMs, partitions }: ApiGroupActivity["members"][number],
   now: number,
 ): string {
   const facts = [
-    `${displayName} at ${host}`,
+    `${name} at ${host}`,
     partitions && `has ${formatPartitions(partitions)}`,
     joinedAt && `joined ${formatFigure(duration(Math.max(0, now - joinedAt)))} ago`,
     sessionTimeoutMs && `session timeout ${formatFigure(duration(sessionTimeoutMs))}`,

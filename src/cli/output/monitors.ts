@@ -53,7 +53,7 @@ function printVerdict(styles: readonly (Style | undefined)[], noun: string, comp
   else err.writeLines(formatLabeled("✓", "green", `${all}, no problems.`, err));
 }
 
-type Judged = Pick<ApiGroupLag, "verdict">;
+type Judged = Pick<ApiGroupLag, "containers" | "verdict">;
 
 export function printLag(result: ApiLag, terminal: Terminal): void {
   const { groups, jobQueues, missing, unchecked, complete } = result;
@@ -279,8 +279,9 @@ export function printLocks(result: ApiLocks, terminal: Terminal): void {
     );
 }
 
-function formatHolder({ holder, holders = [] }: ApiLock): string | undefined {
-  return holder !== undefined && holders.length > 1 ? `${holder} +${holders.length - 1}` : holder;
+function formatHolder({ holder, holders = [], container }: ApiLock): string | undefined {
+  const name = container ? `${container} (${holder})` : holder;
+  return holder !== undefined && holders.length > 1 ? `${name} +${holders.length - 1}` : name;
 }
 
 const STATE_STYLES = { available: "green", degraded: "yellow", unavailable: "red", unknown: "cyan" } as const;

@@ -68,6 +68,8 @@ export interface ContainerRun extends ProgramRun {
   readonly exit?: ContainerExit;
   /** True if the container no longer exists, and so has no log. */
   readonly isRemoved: boolean;
+  /** The command line that prints the end of its log. */
+  readonly logCommand: string;
 }
 
 export interface RunNetwork {

@@ -1,8 +1,10 @@
 // What to do about a verdict. All front ends give the same advice.
+
 import type { LagKind } from "../../core/contract/lag";
 import { joinSentences, type Text, text } from "../../core/text";
 import { jobFigures } from "./job-rows";
-import { type GroupLag, getDeadLetters, isStanding, type LagCause, streamFigures, type VerdictState } from "./snapshot";
+import type { LagCause } from "./lag-cause";
+import { type GroupLag, getDeadLetters, isStanding, streamFigures, type VerdictState } from "./snapshot";
 
 export const LOOP_ADVICE = text(
   "Look for an error in the consumer's log. If it fails on this record, fix the consumer or skip the record.",
@@ -55,11 +57,11 @@ const BY_KIND: Readonly<Record<LagKind, (group: GroupLag) => Text | undefined>> 
 };
 
 /**
- * Says what to do about a group's verdict. Returns undefined if there is nothing to do, or if the group has a cause,
- * which brings its own fix.
+ * Says what to do about a group's verdict. Returns undefined if there is nothing to do, if the user has brought it about,
+ * or if the group has a cause, which brings its own fix.
  */
 export const chooseAdvice = (group: GroupLag): Text | undefined =>
-  group.cause ? undefined : BY_KIND[group.sample.kind](group);
+  group.cause || group.ownAction ? undefined : BY_KIND[group.sample.kind](group);
 
 /** Joins a cause and its fix. */
 export const formatCause = ({ text, fix }: LagCause): Text => joinSentences(text, fix);

@@ -6,6 +6,7 @@ import type { GroupHistory } from "./history";
 import { LAG_KINDS } from "./kinds";
 import type { Ceiling } from "./passes";
 import type { Membership } from "./past/membership";
+import type { Placement } from "./programs/container-facts";
 import type { Hold, KnownRecord, OpenTransaction, Rewind } from "./row-state";
 import { nextReadableOffset } from "./sample";
 import type { Rates, TimeLag, VerdictState } from "./snapshot";
@@ -59,6 +60,8 @@ export interface GroupFacts {
    */
   readonly owners: "none" | "known" | "unknown";
   readonly members: ReadonlyMap<string, MemberSample>;
+  /** It is absent if the server is in no container. */
+  readonly placement?: Placement;
   readonly leftTopics: ReadonlySet<string>;
   readonly membership?: Membership;
   /** Only during a rebalance, which hides the owners: whether a consumer has just been working through a backlog. */

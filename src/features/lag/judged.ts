@@ -6,6 +6,7 @@ import { buildActivity } from "./activity/build-activity";
 import type { Move } from "./activity/moves";
 import type { Facts, GroupFacts, Rule } from "./facts";
 import type { GroupHistory } from "./history";
+import type { MemberNames } from "./member-name";
 import { buildStory } from "./past/events";
 import type { GroupStory, TrendPoint } from "./past/story";
 import { PartitionVerdict, ruleFor } from "./rules/rules";
@@ -80,6 +81,10 @@ export class JudgedGroup implements GroupLag {
   findCrossing({ topic, partition, offset }: Position): Move | undefined {
     const { commits } = this.history.timeline.activity?.partitions.get(`${topic}/${partition}`) ?? {};
     return commits?.findLast(({ from = 0n, to }) => from > offset !== to > offset);
+  }
+
+  get names(): MemberNames {
+    return this.facts.placement?.names;
   }
 
   get series(): LagSeries {

@@ -1,7 +1,7 @@
 import { BoundedMap } from "../../core/collections/bounded-map";
 import type { JobQueuesSample } from "../../core/contract/job-queues";
 import type { GroupSample, LagRequest, LagSource, Missing } from "../../core/contract/lag";
-import type { ProgramRun } from "../../core/contract/programs";
+import type { Program, ProgramRun } from "../../core/contract/programs";
 import { inSlices, withDeadline } from "../../core/deadline";
 import { errorMessage, isFailure } from "../../core/failure";
 import { type Text, text, verbatim } from "../../core/text";
@@ -34,6 +34,10 @@ interface LagMonitorParts extends Omit<MonitorParts<LagSnapshot>, "read"> {
   isProduction?(): boolean;
   /** Lists the debugged programs and the containers. The members that joined meanwhile are followed one by one. */
   listRuns?(): readonly ProgramRun[];
+  /** Asks the engine for the containers beside the server, once that has responded. It must not reject. */
+  readPrograms?(): Promise<readonly Program[]>;
+  /** Adds what the user's actions and programs explain. The causes build on that. */
+  markPrograms?(snapshot: LagSnapshot): void;
   /** Returns the store of the connection's present servers. Without one, nothing survives a reload. */
   memory?(): LagMemory | undefined;
   /** Other thresholds for tests, which cannot wait for minutes. */
@@ -226,12 +230,14 @@ export class LagMonitor extends Monitor<LagSnapshot> {
       missing.filter((one) => typeof one === "object"),
       signal,
       status.state === "reading",
+      await this.source.readPrograms?.(),
     );
     await Promise.all([
       this.markMalformed(tracker, snapshot, visible, signal),
       this.readEvidence(tracker, snapshot, visible, signal),
       this.readWriteTimes(tracker, snapshot, followed, signal),
     ]);
+    this.source.markPrograms?.(snapshot);
     await inSlices(tracker.explain(snapshot), signal);
     this.silent = new Set([...wants.members, ...listBehind(snapshot)]);
     const stalled = new Set(listStalled(snapshot));

@@ -1,5 +1,7 @@
 // Finds the verdicts that follow from what the user did on purpose. The editor shows those in gray, and raises no alert.
+
 import { type Period, type ProgramFacts, TOLERANCE_MS } from "../../core/contract/programs";
+import { type Text, text } from "../../core/text";
 import { JudgedGroup } from "./judged";
 import { endsWith } from "./programs/own-stays";
 import type { GroupLag, LagSnapshot } from "./snapshot";
@@ -13,6 +15,12 @@ export interface OwnActions extends Pick<ProgramFacts, "stoppedRuns"> {
   /** The edits of one connection's groups. */
   readonly edits: readonly GroupEdit[];
 }
+
+export const OWN_ACTIONS: Readonly<Record<NonNullable<GroupLag["ownAction"]>, Text>> = {
+  stop: text("Its consumer left when you stopped a program in this window."),
+  edit: text("You changed its offsets in this window."),
+  pause: text("You have paused its consumer."),
+};
 
 /** Sets `ownAction` in the successive snapshots of one connection. */
 export class OwnActionMarker {

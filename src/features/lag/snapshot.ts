@@ -5,8 +5,10 @@ import type { Text } from "../../core/text";
 import type { Leveled } from "../rules/level";
 import type { GroupActivity } from "./activity/activity";
 import type { Move } from "./activity/moves";
-import type { GroupContainers } from "./containers/group-containers";
+import type { LagCause } from "./lag-cause";
+import type { MemberNames } from "./member-name";
 import type { GroupStory, LagEvent, PastStatus, TrendPoint } from "./past/story";
+import type { GroupContainers } from "./programs/container-facts";
 import { isMemberless } from "./sample";
 import type { LagSeries } from "./series";
 
@@ -163,17 +165,18 @@ export interface GroupLag extends Leveled {
   cause?: LagCause;
   /** What was checked, if no cause was found. */
   checked?: LagChecks;
-  /** What the user did in this window to cause the verdict. The editor then raises no alert. Programs do not get it. */
+  /** What the user did in this window to cause the verdict. The editor then raises no alert. */
   readonly ownAction?: "stop" | "edit" | "pause";
-  /** The cause and the checks that the user's own pause or stop, or a container's fate, has replaced. Only programs get them. */
-  readonly excused?: Pick<GroupLag, "cause" | "checked">;
-  /** What the user's programs have to do with the group. Only the editor reads it. */
+  readonly names?: MemberNames;
+  /** What the user's programs have to do with the group. */
   readonly programs?: GroupPrograms;
   readonly containers?: GroupContainers;
 }
 
 export interface GroupPrograms {
   readonly pause?: PauseNote;
+  /** True if a pause or a stop by the user accounts for the verdict, which then gets no cause. */
+  readonly isExcused: boolean;
   /** The program that each present member probably belongs to, by the member's ID. */
   readonly members: ReadonlyMap<string, Program>;
   /** True if the last member to leave was paused or stopped by the user. */
@@ -181,6 +184,10 @@ export interface GroupPrograms {
   /** Whether an event has happened only because the user has paused or stopped the consumer. */
   explains(event: LagEvent): boolean;
 }
+
+/** Whether a group has neither a cause nor checks because the user has paused or stopped its consumer. */
+export const isExcused = ({ programs, cause, checked }: GroupLag): boolean =>
+  programs !== undefined && !cause && !checked && (programs.isExcused || programs.hasOwnLeave);
 
 /** Whether a group's verdict is due to a program that is paused right now. */
 export const isPausedNow = ({ ownAction, programs }: GroupLag): boolean =>
@@ -217,18 +224,6 @@ export interface LagChecks {
   readonly text: Text;
   /** Whether the handler may only be slow. Skipping the next record is then not suggested. */
   readonly mayBeSlow: boolean;
-}
-
-/** Why a group has its verdict, or what is wrong in spite of it. */
-export interface LagCause {
-  /** The ID under which docs/rules/lag-causes.md lists the cause. */
-  readonly id: string;
-  readonly text: Text;
-  readonly fix: Text;
-  /** The same as `text` without its quote from a record. It is absent if `text` quotes none. */
-  readonly maskedText?: Text;
-  /** Whether skipping the next record would not help, as when it is probably not at fault. */
-  readonly clearsRecord?: boolean;
 }
 
 export interface MalformedRecord {

@@ -1,5 +1,7 @@
 import type { GroupSample, LagSample, Missing, Retention } from "../../core/contract/lag";
+import type { Program } from "../../core/contract/programs";
 import { inSlices } from "../../core/deadline";
+import { type Contained, selectContained } from "../programs/match-containers";
 import { ActiveJobs } from "./active-jobs";
 import { ActivityLog } from "./activity/activity-log";
 import { explainGroup } from "./causes/causes";
@@ -20,6 +22,7 @@ import { PastStalls } from "./past/past-stalls";
 import type { PastResponse } from "./past/reader";
 import type { Timeline } from "./past/timeline";
 import { listWaits, recallWaits } from "./past/waits";
+import { placeMembers } from "./programs/place-members";
 import { at, knownAt, slotsFor } from "./series";
 import { type GroupLag, groupRank, type LagSnapshot } from "./snapshot";
 
@@ -185,12 +188,13 @@ export class LagTracker {
     missing: readonly Missing[],
     signal: AbortSignal,
     awaitsPast = false,
+    programs: readonly Program[] = [],
   ): Promise<LagSnapshot> {
-    const groups = await inSlices(this.judgeAll(sample, awaitsPast), signal);
+    const groups = await inSlices(this.judgeAll(sample, awaitsPast, selectContained(programs)), signal);
     return { takenAt: sample.takenAt, groups, missing: [...sample.missing, ...missing] };
   }
 
-  /** Adds the causes to the last snapshot, once their evidence has been read. */
+  /** Adds the causes to the last snapshot, once their evidence has been read and the user's programs are marked. */
   *explain({ groups }: LagSnapshot): Generator<void> {
     for (const group of groups) {
       if (group instanceof JudgedGroup) Object.assign(group, explainGroup(group, this.evidence.get(group)));
@@ -247,13 +251,22 @@ export class LagTracker {
     }
   }
 
-  private *judgeAll({ groups, takenAt }: LagSample, awaitsPast: boolean): Generator<void, readonly GroupLag[]> {
+  private *judgeAll(
+    { groups, takenAt }: LagSample,
+    awaitsPast: boolean,
+    contained: readonly Contained[],
+  ): Generator<void, readonly GroupLag[]> {
     const judged: GroupLag[] = [];
     for (const group of groups) {
       const history = this.histories.get(group.id);
       if (!history) continue;
       const isNew = takenAt - history.resumedAt < this.limits.evidence && !history.timeline.membership.recorded;
-      const facts = { ...buildGroupFacts(group, takenAt, history, this.limits), awaitsPast: awaitsPast && isNew };
+      const { rosters = [] } = history.timeline.activity ?? {};
+      const facts = {
+        ...buildGroupFacts(group, takenAt, history, this.limits),
+        awaitsPast: awaitsPast && isNew,
+        placement: contained.length && !group.query ? placeMembers(group, rosters, contained, takenAt) : undefined,
+      };
       const { result, concluded, stall } = yield* judgeGroup(facts, history, this.retentions);
       history.concluded = concluded;
       if (concluded.isOneShort) history.timeline.withdrawStalls(group.partitions);

@@ -3,7 +3,7 @@ import { type Address, connectionAddress, containsAddress } from "../../core/add
 import type { JobQueueSample } from "../../core/contract/job-queues";
 import type { GroupSample, LagKind, Missing, NextRecord, Position } from "../../core/contract/lag";
 import { type Deliveries, type PendingRow, parseConsumer } from "../../core/contract/pending";
-import type { ProgramRun } from "../../core/contract/programs";
+import type { Program, ProgramRun } from "../../core/contract/programs";
 import { isFailure, orFailure } from "../../core/failure";
 import { text } from "../../core/text";
 import { jobFigures, listRowNames } from "../../features/lag/job-rows";
@@ -23,6 +23,9 @@ export class LagService extends FeatureService<"lag", LagSnapshot, LagMonitor> {
   readonly jobs: JobQueues;
   /** Lists the debugged programs and the containers that may be clients of a connection's server. */
   listRuns: (connection: Address) => readonly ProgramRun[] = () => [];
+  /** See the parts of `LagMonitor`. */
+  readPrograms: (connection: Address) => Promise<readonly Program[]> = async () => [];
+  markPrograms: (snapshot: LagSnapshot, connection: Address) => void = () => {};
   /** The keys of the connections that the user has closed. */
   private readonly disconnected = new Set<string>();
   private readonly stopFollowing: () => void;
@@ -41,6 +44,8 @@ export class LagService extends FeatureService<"lag", LagSnapshot, LagMonitor> {
           ...parts,
           isProduction: () => isProduction?.(connection) === true,
           listRuns: () => this.listRuns(connection),
+          readPrograms: () => this.readPrograms(connection),
+          markPrograms: (snapshot) => this.markPrograms(snapshot, connection),
           memory: () => memory?.(connection),
           queries: new SparkQueries(pool, connection, (other) => this.disconnected.has(connectionKey(other))),
           sampleJobs: (signal) => (this.has(connection, "jobs") ? this.jobs.sample(connection, {}, signal) : undefined),

@@ -1,7 +1,7 @@
 // Tells Consumer Lag which containers wait for a lock, as far as a running recording sees it.
 import type { Address } from "../../core/address";
 import { shown } from "../../core/bytes";
-import type { LockWait } from "../../features/lag/containers/group-containers";
+import type { LockWait } from "../../features/lag/programs/container-facts";
 import { listAwaited } from "../../features/locks/recorded-waiters";
 import type { LockRecordings, RecordingState } from "./lock-recordings";
 

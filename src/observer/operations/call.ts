@@ -35,8 +35,6 @@ export interface FrontEnd<Link> {
   readonly maxSearchMs?: number;
   /** True if results are written by `exactJson`, so they may contain a `NumberLiteral`. */
   readonly writesJson?: boolean;
-  /** True if a person reads the results of `lag` and `locks`, which then have the names and events of containers. */
-  readonly describesContainers?: boolean;
   /** If set, `decode` passes all rows after its first page to it, instead of returning them in pages. */
   readonly takeBatch?: TakeBatch;
   /** If set, `changes` passes its page to it in small parts, and returns no changes. There is at least one part. */

@@ -1,6 +1,6 @@
-// The engine's facts for the command line's text. JSON, the API and agents never get them, so their results are the
-// same with and without an engine.
-import type { ContainerRun } from "../../core/contract/programs";
+// What the container engine knows of a group or a lock, for programs and the command line.
+import type { ApiContainerFacts } from "../../api";
+import type { ContainerRun, PauseNote } from "../../core/contract/programs";
 import type { RenderText, Text } from "../../core/text";
 import { MINUTE_MS } from "../../core/time-units";
 import { listContainerEvents } from "../../features/programs/container-words";
@@ -8,25 +8,20 @@ import { listContainerEvents } from "../../features/programs/container-words";
 /** Older events are listed only if they are still a container's state. */
 const RECENT_MS = 10 * MINUTE_MS;
 
-/** What a group's or a lock's row gets in addition. */
-export interface ContainerFacts {
-  /** The sentences that come before the verdict's own. */
-  readonly notes: readonly string[];
-  /** The latest exits and pauses, oldest first. */
-  readonly events: readonly { readonly at: number; readonly text: string }[];
-}
+/** The sentence about a pause in the debugger stays out, since it names a process by its command. */
+export const describePauseOf = (runs: readonly ContainerRun[], note: PauseNote | undefined): Text | undefined =>
+  note && runs.some(({ pauses }) => pauses.some(({ from }) => from === note.pause.from)) ? note.text : undefined;
 
-export type WithContainerFacts<Row> = Row & { readonly containers?: ContainerFacts };
-
-export function describeContainers(
-  notes: readonly (Text | undefined)[],
+/** Returns nothing if the engine has nothing to tell. */
+export function apiContainers(
+  sentences: readonly (Text | undefined)[],
   runs: readonly ContainerRun[],
   now: number,
   render: RenderText,
-): ContainerFacts {
-  const events = listContainerEvents(runs, { from: now - RECENT_MS, to: Number.POSITIVE_INFINITY });
-  return {
-    notes: notes.flatMap((note) => (note ? render(note) : [])),
-    events: events.map(({ at, text }) => ({ at, text: render(text) })),
-  };
+): { readonly containers?: ApiContainerFacts } {
+  const notes = sentences.flatMap((note) => (note ? render(note) : []));
+  const events = listContainerEvents(runs, { from: now - RECENT_MS, to: Number.POSITIVE_INFINITY }).map(
+    ({ at, text }) => ({ at: Math.round(at), text: render(text) }),
+  );
+  return notes.length || events.length ? { containers: { notes, events } } : {};
 }

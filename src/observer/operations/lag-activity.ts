@@ -1,14 +1,8 @@
 import type { ApiGroupLag } from "../../api";
-import { clip, shown } from "../../core/bytes";
 import type { RenderText } from "../../core/text";
 import type { GroupLag } from "../../features/lag/snapshot";
 
 const MAX_MEMBERS = 20;
-const MAX_CLIENT_LENGTH = 24;
-
-/** The released value of `name`, which programs may compare. People get `displayName`. */
-const formatReleasedName = (id: string, clientId: string): string =>
-  shown(`${clip(clientId, MAX_CLIENT_LENGTH)}#${id.slice(-4)}`);
 
 export function apiActivity(group: GroupLag, render: RenderText): Pick<ApiGroupLag, "activity"> {
   const activity = group.activity?.();
@@ -28,9 +22,9 @@ export function apiActivity(group: GroupLag, render: RenderText): Pick<ApiGroupL
       members: members
         .toSorted((one, other) => Math.sign(one.partitions?.length ?? 0) - Math.sign(other.partitions?.length ?? 0))
         .slice(0, MAX_MEMBERS)
-        .map(({ id, name, clientId, host, joinedAt, sessionMs, partitions }) => ({
+        .map(({ id, name, host, joinedAt, sessionMs, partitions }) => ({
           id,
-          name: formatReleasedName(id, clientId),
+          name,
           displayName: name,
           host,
           ...(joinedAt && { joinedAt: Math.round(joinedAt) }),

@@ -68,11 +68,7 @@ export function findPastHint(snapshot: LagSnapshot, spanMs: number | undefined):
   if (past?.why && groups.some(isCutShort)) return warn(past.why);
   if (spanMs !== undefined)
     return spanMs > MAX_PAST_MS + MAX_CALL_DELAY_MS && text("At most the last 24 hours are kept.");
-  if (
-    past?.state === "settled" &&
-    past.why &&
-    groups.some((group) => (group.excused ?? group).checked || isMeasuring(group.verdict))
-  )
+  if (past?.state === "settled" && past.why && groups.some((group) => group.checked || isMeasuring(group.verdict)))
     return warn(past.why);
   return (
     past?.state === "onRequest" &&

@@ -10,6 +10,7 @@ import { MAX_FOLLOWED } from "../../features/lag/activity/activity";
 import { chooseAdvice } from "../../features/lag/advice";
 import { describeVerdict } from "../../features/lag/group-text";
 import { jobFigures, listRowNames } from "../../features/lag/job-rows";
+import { OWN_ACTIONS } from "../../features/lag/own-actions";
 import { MAX_PAST_MS } from "../../features/lag/past/story";
 import {
   type GroupLag,
@@ -24,8 +25,8 @@ import { countIgnored } from "../../features/rules/level";
 import { suggestNearest } from "../names/suggest-name";
 import type { Call } from "./call";
 import { addHints, apiCompleteness, apiMissing } from "./completeness";
+import { apiContainers, describePauseOf } from "./container-facts";
 import { apiActivity } from "./lag-activity";
-import { addContainers } from "./lag-containers";
 import { apiHistory, apiStory, findPastHint } from "./lag-past";
 import { apiIgnored, apiLevel } from "./levels";
 import { parseSince } from "./parse-since";
@@ -34,7 +35,7 @@ const NOT_FOUND = text("No such group was found.");
 const OUTSIDE = text("It exists, but not at this address. To check it, use the address of the connection.");
 
 export async function readLag(call: Call, options: LagOptions): Promise<ApiLag> {
-  const { observer, address, signal, render, mask, frontEnd } = call;
+  const { observer, address, signal, render, mask } = call;
   const now = Date.now();
   const since = options.since === undefined ? undefined : parseSince("since", options.since, now);
   const spanMs = since && now - since;
@@ -52,16 +53,11 @@ export async function readLag(call: Call, options: LagOptions): Promise<ApiLag> 
     ? (lag.monitor(address).last?.groups ?? []).flatMap(({ sample }) => listRowNames(sample))
     : [];
   const suggestions = requested.map((name) => !outside.includes(name) && suggestGroupId(name, known));
-  const plain = addHints(render, apiLag(snapshot, requested, render, outside, since), ...suggestions);
-  const result = frontEnd.describesContainers ? addContainers(plain, snapshot, render) : plain;
+  const plain = apiLag(snapshot, requested, mask ? withoutKeys(snapshot, render) : render, outside, since);
+  const result = addHints(render, plain, ...suggestions);
   return addHints(
     render,
-    mask
-      ? {
-          ...result,
-          groups: await Promise.all(maskCauses(result.groups, snapshot, render).map((one) => maskFailure(one, mask))),
-        }
-      : result,
+    mask ? { ...result, groups: await Promise.all(result.groups.map((one) => maskFailure(one, mask))) } : result,
     address.path.length > 0 &&
       !isParent &&
       (group ?? topic ?? groups) === undefined &&
@@ -93,19 +89,11 @@ function suggestGroupId(name: string, known: readonly string[]): Text | undefine
     : text("Name the group by its whole ID, such as “{0}”.", shown(id));
 }
 
-/** A cause may quote a key. */
-export function maskCauses(
-  groups: readonly ApiGroupLag[],
-  snapshot: LagSnapshot,
-  render: RenderText,
-): readonly ApiGroupLag[] {
-  const texts = new Map(snapshot.groups.map((group) => [group.sample.id, (group.excused ?? group).cause?.maskedText]));
-  return groups.map((group) => {
-    const [{ verdict }, masked] = [group, texts.get(group.group)];
-    return verdict.cause && masked
-      ? { ...group, verdict: { ...verdict, cause: { ...verdict.cause, text: render(masked) } } }
-      : group;
-  });
+/** Renders the causes without the keys that they quote. */
+export function withoutKeys({ groups }: LagSnapshot, render: RenderText): RenderText {
+  const causes = groups.flatMap(({ cause, containers }) => [cause, containers?.note?.cause]);
+  const masked = new Map(causes.map((cause) => [cause?.text, cause?.maskedText]));
+  return (sentence) => render(masked.get(sentence) ?? sentence);
 }
 
 /** The exception of a failed consumer may quote a record. */
@@ -130,7 +118,7 @@ export function apiLag(
 ): ApiLag {
   const { takenAt, groups: rows, missing, unchecked = [] } = snapshot;
   const addStory = <Row>(row: Row, group: GroupLag): Row =>
-    row && since !== undefined ? { ...row, ...apiStory(group, since, takenAt, render) } : row;
+    since !== undefined ? { ...row, ...apiStory(group, since, takenAt, render) } : row;
   const groups = rows.filter(({ sample }) => sample.kind !== "jobs");
   const queues = rows.filter(({ sample }) => sample.kind === "jobs");
   const found = new Set(requested.length ? rows.flatMap(({ sample }) => listRowNames(sample)) : []);
@@ -139,9 +127,19 @@ export function apiLag(
     .map((id) => ({ what: verbatim(shown(id)), why: outside.includes(id) ? OUTSIDE : NOT_FOUND }));
   const hasActivity = requested.length > 0 && requested.length <= MAX_FOLLOWED;
   const lags = groups.map((group) =>
-    addStory({ ...apiGroup(group, render), ...(hasActivity && apiActivity(group, render)) }, group),
+    addStory(
+      {
+        ...apiGroup(group, render),
+        ...apiGroupContainers(group, takenAt, render),
+        ...(hasActivity && apiActivity(group, render)),
+      },
+      group,
+    ),
   );
-  const jobQueues = queues.flatMap((row) => addStory(apiJobQueue(row, render), row) ?? []);
+  const jobQueues = queues.flatMap((row) => {
+    const queue = apiJobQueue(row, render);
+    return queue ? addStory({ ...queue, ...apiGroupContainers(row, takenAt, render) }, row) : [];
+  });
   const unjudged = listUnjudged(snapshot).map(({ sample }) => sample.id);
   const ofQueues = [...unchecked.map(missingGap), ...queues.flatMap(groupGaps)];
   const ofGroups = [...[...missing, ...absent].map(missingGap), ...groups.flatMap(groupGaps)];
@@ -201,8 +199,9 @@ function apiGroup(group: GroupLag, render: RenderText): ApiGroupLag {
 }
 
 function apiVerdict(group: GroupLag, render: RenderText): ApiGroupLag["verdict"] {
-  const { verdict } = group;
-  const { cause, checked } = group.excused ?? group;
+  const { verdict, cause, checked, ownAction, containers } = group;
+  // A container's stop has its own note.
+  const caveat = ownAction && containers?.note?.kind !== "stop" ? OWN_ACTIONS[ownAction] : verdict.caveat;
   const advice = chooseAdvice(group);
   return {
     state: verdict.state,
@@ -210,11 +209,19 @@ function apiVerdict(group: GroupLag, render: RenderText): ApiGroupLag["verdict"]
     rule: render(verdict.rule),
     inputs: verdict.inputs,
     text: render(describeVerdict(group)),
-    ...(verdict.caveat && { caveat: render(verdict.caveat) }),
+    ...(caveat && { caveat: render(caveat) }),
     ...(cause && { cause: { id: cause.id, text: render(cause.text), fix: render(cause.fix) } }),
     ...(checked && { checked: render(checked.text) }),
     ...(advice && { advice: render(advice) }),
   };
+}
+
+function apiGroupContainers({ containers, programs, cause }: GroupLag, now: number, render: RenderText) {
+  const { note, runs = [], serverRuns = [] } = containers ?? {};
+  const all = [...serverRuns, ...runs];
+  const besideCause = note?.cause === cause ? [] : [note?.cause?.text, note?.cause?.fix];
+  const notes = [describePauseOf(all, programs?.pause), ...(note?.cause ? besideCause : [note?.text])];
+  return apiContainers(notes, all, now, render);
 }
 
 export function apiJobQueue(row: GroupLag, render = inEnglish): ApiJobQueue | undefined {

@@ -8,6 +8,7 @@ import type { Holder, LockSnapshot, LockStatus } from "../../features/locks/snap
 import { listLockRules } from "../../features/rules/catalog";
 import { countIgnored } from "../../features/rules/level";
 import { apiCompleteness, apiMissing } from "./completeness";
+import { apiContainers, describePauseOf } from "./container-facts";
 import { apiIgnored, apiLevel } from "./levels";
 import { apiLockFindings } from "./lock-recording";
 
@@ -49,6 +50,8 @@ export function apiLock(lock: LockStatus, database: string | undefined, render: 
   const { acquiredCount, fencing, quorum, waiters, heldForMs, warning } = lock;
   const holders = listHolders(lock).map(apiHolder);
   const [holder] = lock.holders;
+  const container = lock.holderProgram?.program.container;
+  const pause = describePauseOf(container ? [container] : [], lock.pause);
   return {
     name: shown(lock.name),
     ...(database === undefined ? {} : { database: Number(database) }),
@@ -59,6 +62,7 @@ export function apiLock(lock: LockStatus, database: string | undefined, render: 
     ...(warning ? { warning: render(warning) } : {}),
     ...(heldForMs === undefined ? {} : { heldForMs }),
     ...(holder ? { holder: holder.decoded ?? shown(holder.id) } : {}),
+    ...(container && { container: container.name }),
     ...(holders.length ? { holders } : {}),
     ttlMs: lock.ttlMs ?? null,
     ...(acquiredCount === undefined ? {} : { acquiredCount }),
@@ -81,6 +85,7 @@ export function apiLock(lock: LockStatus, database: string | undefined, render: 
               : {}),
           },
     evidence: lock.evidence.map(render),
+    ...apiContainers([lock.holderExit?.text, pause], [], 0, render),
   };
 }
 

@@ -2,11 +2,13 @@ import type { ApiLock, ApiLocks } from "../../api";
 import { encodeUtf8, shown } from "../../core/bytes";
 import { globber } from "../../core/names/matcher";
 import { type Text, text } from "../../core/text";
+import { selectRelatedRuns } from "../../features/locks/programs/lock-exits";
 import type { LockSnapshot } from "../../features/locks/snapshot";
+import { refuse } from "../masking/screen";
 import type { LockService } from "../monitors/lock-service";
 import type { Call } from "./call";
 import { addHints } from "./completeness";
-import { addLockContainers } from "./lock-containers";
+import { apiContainers } from "./container-facts";
 import { apiLocks } from "./locks";
 
 /** A name that was asked for has a row even if no lock was seen under it. */
@@ -16,9 +18,16 @@ export const isFound = ({ state }: ApiLock): boolean => !["free", "unknown", "no
 export async function readLocks(call: Call, { patterns }: { readonly patterns: readonly string[] }): Promise<ApiLocks> {
   const { observer, address, screen, signal, render } = call;
   const { locks } = await observer.monitors();
-  const result = screen
-    ? await (await import("./screen-locks")).readScreenedLocks(call, screen, patterns)
-    : describeLocks(call, locks, await locks.readOnce(call, patterns, signal));
+  if (patterns.length && screen?.hasKeys(address))
+    throw refuse(
+      text("Patterns would be matched against keys, which may be masked."),
+      text("Leave out “{0}”.", "patterns"),
+    );
+  const snapshot = await locks.readOnce(call, patterns, signal);
+  const listed = screen
+    ? await (await import("./screen-locks")).screenLocks(call, screen, snapshot)
+    : apiLocks(snapshot, render);
+  const result = { ...listed, ...listEvents(call, locks, snapshot) };
   const names = result.locks.filter(isFound).map(({ name }) => encodeUtf8(name));
   const unmatched = patterns.filter((pattern) => !names.some(globber(encodeUtf8(pattern))));
   return addHints(
@@ -29,15 +38,12 @@ export async function readLocks(call: Call, { patterns }: { readonly patterns: r
   );
 }
 
-function describeLocks(
-  { observer, address, frontEnd, render }: Call,
-  { recordings }: LockService,
-  snapshot: LockSnapshot,
-): ApiLocks {
-  const result = apiLocks(snapshot, render);
-  if (!frontEnd.describesContainers) return result;
+/** The events of the containers that hold a lock, or that a recording has seen using one. */
+function listEvents({ observer, address, render }: Call, { recordings }: LockService, snapshot: LockSnapshot) {
   const recorded = recordings.current(address)?.clients.listContainers() ?? [];
-  return addLockContainers(result, snapshot, observer.programs.getFacts(address).programs, recorded, render);
+  const holders = snapshot.locks.flatMap((lock) => [lock.holderProgram?.program.container, lock.holderExit?.run]);
+  const runs = selectRelatedRuns([...holders, ...recorded], observer.programs.getFacts(address).programs);
+  return apiContainers([], runs, snapshot.takenAt, render);
 }
 
 /** An address narrower than its connection may be mistyped, so its empty result says what it covers. */

@@ -1,29 +1,24 @@
 import type { ApiLock, ApiLocks } from "../../api";
 import { type Address, shownPath } from "../../core/address";
 import { encodeUtf8, shown } from "../../core/bytes";
-import { mapStrings, type RenderText, type Text, text } from "../../core/text";
+import { mapStrings, type RenderText, type Text } from "../../core/text";
 import { binary, shownToken } from "../../features/locks/convention";
 import { listHolders, masterName } from "../../features/locks/labels";
 import type { LockFinding } from "../../features/locks/recording/snapshot";
-import type { Holder, LockStatus } from "../../features/locks/snapshot";
+import type { Holder, LockSnapshot, LockStatus } from "../../features/locks/snapshot";
 import { WITHHELD } from "../../features/masking/mask";
-import { refuse, type Screen } from "../masking/screen";
+import type { Screen } from "../masking/screen";
 import { listStrings, withoutQuotes } from "../masking/screen-texts";
 import { pseudonym } from "../masking/seal";
 import type { Call } from "./call";
 import { apiFindings, apiLock, apiLocks } from "./locks";
 
 /** The locks with pseudonyms for holders and waiters, which are stored values, and often the token that releases the lock. */
-export async function readScreenedLocks(call: Call, screen: Screen, patterns: readonly string[]): Promise<ApiLocks> {
+export async function screenLocks(call: Call, screen: Screen, read: LockSnapshot): Promise<ApiLocks> {
   const { observer, address, signal, render } = call;
   const hasKeys = screen.hasKeys(address);
-  if (hasKeys && patterns.length)
-    throw refuse(
-      text("Patterns would be matched against keys, which may be masked."),
-      text("Leave out “{0}”.", "patterns"),
-    );
   const { locks: service } = await observer.monitors();
-  const { locks, coverage, missing, ...snapshot } = await service.readOnce(call, patterns, signal);
+  const { locks, coverage, missing, ...snapshot } = read;
   const screened: ApiLock[] = [];
   for (const lock of locks) {
     const row = hasKeys ? await service.lockAddress(address, lock, signal) : undefined;
@@ -113,6 +108,7 @@ function screenLock(
     warning: lock.warning && say(lock.warning),
     heldForMs,
     holder: lock.holders[0] && nameHolder(lock.holders[0]),
+    container: own.container,
     holders: holders.length ? holders : undefined,
     ttlMs,
     acquiredCount,
@@ -126,5 +122,6 @@ function screenLock(
             order: waiters.order?.map(({ id, deadline }) => ({ id: nameHolder({ id }), deadline })),
           },
     evidence: lock.evidence.map(say),
+    containers: own.containers,
   };
 }

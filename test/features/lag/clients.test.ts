@@ -119,8 +119,8 @@ describe("the record at a breakpoint", () => {
       const members = commit ? [{ id: "a", clientId, host: "127.0.0.1", assigned: ASSIGNED }] : [];
       const row = { ...partition([committed, end], "orders", 0), member: members[0]?.id };
       const snapshot = await scenario.take(5 * SECOND, [group([row], { ...(commit ? STABLE : EMPTY), members })]);
-      await inSlices(scenario.judge.explain(snapshot), NEVER);
       markPrograms(snapshot, { programs: [program], stoppedRuns: [] });
+      await inSlices(scenario.judge.explain(snapshot), NEVER);
     }
     for (const commit of [undefined, 1, 1, last]) await take(commit, last);
     labels.pause(scenario.now);

@@ -35,17 +35,16 @@ describe("a group whose members run in containers", () => {
   let first: ReturnType<typeof contained>;
   let second: ReturnType<typeof contained>;
 
-  /** Samples the group every five seconds for a time. No sample may differ for programs. */
+  /** Samples the group every five seconds for a time. */
   async function watch(ms: number, ...shares: readonly Share[]): Promise<void> {
     for (let left = ms; left > 0; left -= 5 * SECOND) await sample(toGroup(shares));
   }
 
   async function sample(taken: GroupSample): Promise<void> {
+    scenario.programs = programs;
     const snapshot = await scenario.take(5 * SECOND, [taken]);
-    await inSlices(scenario.judge.explain(snapshot), NEVER);
-    const plain = JSON.stringify(apiLag(snapshot, ["billing"]));
     markPrograms(snapshot, { programs, stoppedRuns: [] });
-    assert.equal(JSON.stringify(apiLag(snapshot, ["billing"])), plain);
+    await inSlices(scenario.judge.explain(snapshot), NEVER);
   }
 
   function start(name: string, host: number) {
@@ -175,13 +174,19 @@ describe("a group whose members run in containers", () => {
     await watch(10 * SECOND, ["5a", 1, 1], ["5a", 1, 1]);
     start("audit-1", 6);
     await watch(10 * SECOND, ["5a", 1, 1], ["6z", 1, 1]);
-    const { rename } = scenario.group().containers ?? assert.fail();
-    assert.equal(rename("rdkafka#6a left, rdkafka#6z (10.0.0.6) joined"), "worker-2 left, audit-1 joined");
+    const events = apiLag(scenario.last ?? assert.fail(), ["billing"]).groups[0]?.activity?.events ?? [];
+    assert.match(events.map(({ text }) => text).join("\n"), /^worker-2 left.*^audit-1 joined/ms);
   });
 
   it("tells the members of one container apart", async () => {
     await watch(10 * SECOND, ["5a", 1, 1], ["5b", 1, 1]);
-    assert.equal(scenario.group().containers?.rename("rdkafka#5a, rdkafka#5b"), "worker-1#5a, worker-1#5b");
+    assert.deepEqual(
+      scenario
+        .group()
+        .activity?.()
+        ?.members.map(({ name }) => name),
+      ["worker-1#5a", "worker-1#5b"],
+    );
   });
 
   it("finds the loop of a queue's consumers, although the server forgets them", async () => {
@@ -189,7 +194,7 @@ describe("a group whose members run in containers", () => {
       group([partition([1, 2])], { ...STABLE, kind: "queue", members });
     scenario = new Scenario(scenario.now + 5 * MINUTE);
     await sample(toQueue([{ id: "a", clientId: "ctag-1", host: "10.0.0.5" }]));
-    assert.equal(scenario.group().containers?.rename("ctag-1"), "worker-1 (ctag-1)");
+    assert.equal(scenario.group().names?.get("a"), "worker-1 (ctag-1)");
     for (let attempt = 0; attempt < 2; attempt++) {
       first.end(scenario.now + 50, "memory", true);
       first = start("worker-1", 5);

@@ -11,7 +11,9 @@ const look = (script: Script) => new World(script, 1_002).look();
 describe("A member's name", () => {
   it("has its client and the end of its ID, and of kafka-go's default client ID only the program", () =>
     assert.deepEqual(
-      ["rdkafka", KAFKA_GO, "billing@eu"].map((client) => nameMember({ id: `${client}-59ef`, client, host: "h" })),
+      ["rdkafka", KAFKA_GO, "billing@eu"].map((client) =>
+        nameMember({ id: `${client}-59ef`, client, host: "h" }, undefined),
+      ),
       ["rdkafka#59ef", "readers#59ef", "billing@eu#59ef"],
     ));
 
@@ -27,12 +29,12 @@ describe("A member's name", () => {
       /^m1#m1 \(10\.0\.0\.1\) left/,
     ));
 
-  it("is added to the API beside the released one", async () => {
+  it("is the same in both members of the API", async () => {
     const members = [{ id: "a-59ef", clientId: KAFKA_GO, host: "h" }];
     const { activity } = apiActivity(await look({ partitions: [steady()], more: { members } }), inEnglish);
     assert.deepEqual(
       activity?.members.map(({ name, displayName }) => [name, displayName]),
-      [["readers@vm (github.com/…#59ef", "readers#59ef"]],
+      [["readers#59ef", "readers#59ef"]],
     );
   });
 });

@@ -5,7 +5,7 @@ import { inSlices } from "../../../src/core/deadline";
 import { english, inEnglish } from "../../../src/core/text";
 import { markPrograms } from "../../../src/features/lag/programs/mark-programs";
 import { isTooEarlyForDrop } from "../../../src/features/lag/programs/member-pauses";
-import { type GroupLag, listOwnEvents } from "../../../src/features/lag/snapshot";
+import { type GroupLag, isExcused, listOwnEvents } from "../../../src/features/lag/snapshot";
 import { findInGroups } from "../../../src/features/trouble/findings";
 import { partitionTable } from "../../../src/vscode/panels/pages/lag/partition-table";
 import { rowTone } from "../../../src/vscode/panels/pages/monitors/lag-figures";
@@ -38,9 +38,9 @@ describe("a pause in the debugger", () => {
     for (let left = ms; left > 0; left -= 5 * SECOND) {
       const samples = Object.entries(groups).map(([id, shares]) => toGroup(id, shares, clientId));
       const snapshot = await scenario.take(5 * SECOND, samples);
-      await inSlices(scenario.judge.explain(snapshot), NEVER);
       const stoppedRuns = programs.flatMap(({ run }) => (run?.wasStopped ? { from: run.from, to: run.to ?? 0 } : []));
       markPrograms(snapshot, { programs, stoppedRuns });
+      await inSlices(scenario.judge.explain(snapshot), NEVER);
     }
   }
 
@@ -99,7 +99,7 @@ describe("a pause in the debugger", () => {
     labels.pause(scenario.now + 4 * SECOND);
     await watch(10 * SECOND, { labels: [["e", 1, 2]] });
     assert.equal(judge(), "STALLED muted");
-    assert.ok(find().excused?.checked ?? find().excused?.cause);
+    assert.ok(isExcused(find()));
     assert.deepEqual([find().cause, find().checked], [undefined, undefined]);
     labels.resume(scenario.now);
     await watch(MINUTE, { labels: [["e", 2, 2]] });

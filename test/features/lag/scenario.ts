@@ -1,4 +1,5 @@
 import type { GroupSample, LagSample, MemberSample, PartitionSample, RecordTime } from "../../../src/core/contract/lag";
+import type { Program } from "../../../src/core/contract/programs";
 import type { Limits } from "../../../src/features/lag/facts";
 import type { GroupLag, LagSnapshot, PartitionLag } from "../../../src/features/lag/snapshot";
 import { LagTracker } from "../../../src/features/lag/tracker";
@@ -46,6 +47,8 @@ export function group(partitions: readonly PartitionSample[], more: Partial<Grou
 
 /** Samples in, a snapshot out, with a clock of its own. */
 export class Scenario {
+  /** The containers that are known when a sample is judged. */
+  programs: readonly Program[] = [];
   readonly judge: LagTracker;
   last?: LagSnapshot;
 
@@ -67,7 +70,7 @@ export class Scenario {
       never,
     );
     wants.learn(records);
-    this.last = await this.judge.snapshot(sample, [], never);
+    this.last = await this.judge.snapshot(sample, [], never, false, this.programs);
     return this.last;
   }
 

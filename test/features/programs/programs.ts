@@ -47,6 +47,7 @@ export function contained(name: string, from: number, host?: number) {
     pauses: [],
     networks: host ? [{ address: `10.0.0.${host}`, prefixLength: 24, gateway: "10.0.0.1", otherAddress: "" }] : [],
     isRemoved: false,
+    logCommand: `docker logs --tail 50 ${name}`,
   };
   const program = {
     container,

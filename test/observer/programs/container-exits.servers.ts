@@ -90,10 +90,10 @@ describe("a stream's consumer in a container", () => {
       assert.match(formatSections(sections), exit);
     });
     assert.match((await run("locks", url)).stdout, /lock:label .* worker-1 \(.*^Containers:\n.*exited with code 4/ms);
-    assert.doesNotMatch((await run("locks", url, "--json")).stdout, /worker/);
+    assert.match((await run("locks", url, "--json")).stdout, /"container": ?"worker-1"/);
   });
 
-  it("turns its group red in the editor, and changes no result of a program", async () => {
+  it("turns its group red in the editor, and tells programs why", async () => {
     await redis("xadd", "labels", "*", "do", "crash");
     await eventually(async () =>
       assert.match((await read()).details, /^worker keeps exiting\. \| worker-1 exited with code 3/),
@@ -103,9 +103,9 @@ describe("a stream's consumer in a container", () => {
     assert.match(await page.readLog(), new RegExp(`no address for ${SECRET}$`));
     const [table, json] = [await run("lag", url, "--check"), await run("lag", url, "--check", "--json")];
     assert.match(table.stdout, /worker keeps exiting\./);
-    assert.doesNotMatch(json.stdout, /worker|exit/);
+    assert.match(json.stdout, /container-crash-loop/);
     assert.equal(table.code, json.code);
-    assert.ok(![table.stdout, table.stderr, ...window.log].join().includes(SECRET));
+    assert.ok(![table.stdout, table.stderr, json.stdout, ...window.log].join().includes(SECRET));
   });
 
   it("is still known after its server has been replaced", async () => {

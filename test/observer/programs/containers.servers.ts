@@ -123,8 +123,7 @@ describe("workers in containers, each beside a healthy twin", () => {
       const { stdout } = await runCommand("lag", "cluster://cli/kafka", "--groups", service);
       assert.match(stdout, new RegExp(`keeps exiting at ${service}/1.*${first} exited with code 1`, "s"));
       const json = await runCommand("lag", "cluster://cli/kafka", "--groups", service, "--json");
-      assert.doesNotMatch(json.stdout, /exited|exiting|container/);
-      assert.match(json.stdout, /(rdkafka|kafkajs)#/);
+      assert.match(json.stdout, new RegExp(`container-crash-loop.*keeps exiting at ${service}/1`, "s"));
     });
 
     it(`finds the exits of containers that had all ended before anybody looked (${language})`, async () => {

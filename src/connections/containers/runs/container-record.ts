@@ -1,5 +1,6 @@
 import { shown } from "../../../core/bytes";
 import { type ContainerRun, TOLERANCE_MS } from "../../../core/contract/programs";
+import { formatLogCommand } from "../command-lines";
 import type { ComposeService, Container, ContainerStatus } from "../container";
 import type { ContainerEvent } from "../container-events";
 import type { EngineMaker } from "../engine-client";
@@ -148,8 +149,9 @@ export class ContainerRecord {
     if (open && Math.abs(open.run.from - from) <= TOLERANCE_MS) return open;
     if (open) this.close(open, from, { lacksEvents: true });
     const { id, service, shortName: name } = this;
+    const logCommand = formatLogCommand(this.maker, id);
     const entry: Entry = {
-      run: { kind: "container", id, name, service, from, pauses: [], networks: [], isRemoved: false },
+      run: { kind: "container", id, name, service, logCommand, from, pauses: [], networks: [], isRemoved: false },
     };
     this.entries = [...this.entries.slice(1 - MAX_RUNS), entry];
     return entry;

@@ -33,7 +33,6 @@ export interface ActivityEvent {
 export interface ActiveMember {
   readonly id: string;
   readonly name: string;
-  readonly clientId: string;
   readonly host: string;
   readonly joinedAt?: number;
   readonly sessionMs?: number;

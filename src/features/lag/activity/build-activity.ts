@@ -1,13 +1,14 @@
 import type { GroupSample } from "../../../core/contract/lag";
 import { clockTime, count, joinSentences, joinWithComma, plural, type Text, text } from "../../../core/text";
 import { findLibrary } from "../member-library";
-import { nameMember } from "../member-name";
+import { type MemberNames, nameMember } from "../member-name";
 import { isMemberless } from "../sample";
 import type { GroupLag } from "../snapshot";
 import type { ActiveMember, ActivityEvent, GroupActivity } from "./activity";
 import { type ActivityLog, listAssigned, MAX_LOGGED_PARTITIONS } from "./activity-log";
 import { listMemberEvents } from "./member-events";
 import { listIdle, listRemarks, listUnassignedTopics } from "./remarks";
+import { selectRemarks } from "./select-remarks";
 import { listStays, type Stay } from "./stays";
 import { listTrafficEvents } from "./traffic-events";
 
@@ -19,11 +20,12 @@ const ORDER: readonly ActivityEvent["kind"][] = ["write", "leave", "join", "assi
 
 export function buildActivity(
   log: ActivityLog,
-  { sample, lag }: Pick<GroupLag, "sample" | "lag">,
+  group: Pick<GroupLag, "sample" | "lag" | "names" | "programs" | "containers">,
   now: number,
 ): GroupActivity {
+  const { sample, lag, names } = group;
   const { rosters } = log;
-  const stays = listStays(rosters, sample);
+  const stays = listStays(rosters, sample, names);
   const partitions = [...log.partitions.values()].filter((one) => !sample.leftTopics?.includes(one.sample.topic));
   const ofMembers = listMemberEvents(rosters, stays, partitions);
   const all = [
@@ -40,8 +42,10 @@ export function buildActivity(
     events: all.slice(-MAX_EVENTS),
     caveat: describeLimits(log, sample, all.length),
     isBusy: all.some(({ kind }) => kind === "traffic"),
-    members: listMembers(sample, stays),
-    remarks: isKnown ? listRemarks({ sample, now, rosters, stays, partitions, library }) : [],
+    members: listMembers(sample, stays, names),
+    remarks: isKnown
+      ? selectRemarks(group, listRemarks({ sample, names, now, rosters, stays, partitions, library }))
+      : [],
   };
 }
 
@@ -84,12 +88,15 @@ function describeLimits(
   return notes.length ? notes.reduce(joinSentences) : undefined;
 }
 
-function listMembers({ members = [], phase }: GroupSample, stays: readonly Stay[]): readonly ActiveMember[] {
+function listMembers(
+  { members = [], phase }: GroupSample,
+  stays: readonly Stay[],
+  names: MemberNames,
+): readonly ActiveMember[] {
   const present = new Map(stays.filter(({ leftAt }) => !leftAt).map((stay) => [stay.id, stay]));
   return members.map((member) => ({
     id: member.id,
-    name: nameMember(member),
-    clientId: member.clientId,
+    name: nameMember(member, names),
     host: member.host,
     joinedAt: present.get(member.id)?.joinedAt,
     sessionMs: present.get(member.id)?.member?.sessionMs,

@@ -1,18 +1,13 @@
 // What has become of one record in a group. A commit does not prove that it was handled, so no sentence says that.
 import type { GroupSample, Position } from "../../../core/contract/lag";
 import { clockTime, type Text, text } from "../../../core/text";
-import { renameIn } from "../containers/group-containers";
 import { nameMember } from "../member-name";
 import { isMemberless } from "../sample";
 import type { GroupLag } from "../snapshot";
 
 /** Whether the record waits or is committed, and who has its partition now. */
 export function describeRecordState(group: GroupLag, position: Position, writtenAt: number | undefined): Text {
-  return text(
-    "{0} · {1}",
-    describeState(group, position, writtenAt),
-    renameIn(group, describeOwner(group.sample, position)),
-  );
+  return text("{0} · {1}", describeState(group, position, writtenAt), describeOwner(group, position));
 }
 
 const findRow = ({ partitions }: GroupSample, { topic, partition }: Position) =>
@@ -35,13 +30,13 @@ function describeState(group: GroupLag, position: Position, writtenAt: number | 
   return since === undefined ? text("waits") : text("waits since {0}", clockTime(since));
 }
 
-function describeOwner(group: GroupSample, position: Position): Text {
-  const { members, phase, query, isSimple } = group;
+function describeOwner({ sample, names }: GroupLag, position: Position): Text {
+  const { members, phase, query, isSimple } = sample;
   if (query || isSimple) return text("members unknown");
   if (isMemberless(phase)) return text("no members");
   if (phase === "rebalancing") return text("rebalancing");
-  const id = findRow(group, position)?.member;
+  const id = findRow(sample, position)?.member;
   const owner = members?.find((member) => member.id === id);
-  if (owner) return text("{0} has its partition", nameMember(owner));
+  if (owner) return text("{0} has its partition", nameMember(owner, names));
   return members ? text("no member has its partition") : text("members unknown");
 }

@@ -5,7 +5,7 @@ import type { ClientLibrary } from "../../../core/frameworks/kafka-clients";
 import { duration, joinSentences, plural, type Text, text } from "../../../core/text";
 import { abbreviateNames } from "../../../core/wording/abbreviate-names";
 import { findLibrary, nameLimit } from "../member-library";
-import { nameMember } from "../member-name";
+import { type MemberNames, nameMember } from "../member-name";
 import type { Remark } from "./activity";
 import { type KnownRoster, listAssigned } from "./activity-log";
 import { isBackward } from "./moves";
@@ -20,6 +20,7 @@ const MAX_AGE_MS = 15 * 60_000;
 
 export interface RemarkFacts {
   readonly sample: GroupSample;
+  readonly names: MemberNames;
   readonly now: number;
   readonly rosters: readonly KnownRoster[];
   readonly stays: readonly Stay[];
@@ -155,11 +156,16 @@ function describeUnassigned({ sample }: RemarkFacts): Text | undefined {
   );
 }
 
-function describeIdle({ sample }: RemarkFacts): Text | undefined {
+function describeIdle({ sample, names }: RemarkFacts): Text | undefined {
   const idle = listIdle(sample);
   if (!idle.length || idle.length === sample.members?.length || listUnassignedTopics(sample).length) return undefined;
   return joinSentences(
-    plural(idle.length, "{1} has no partition.", "{1} have no partition.", abbreviateNames(idle.map(nameMember))),
+    plural(
+      idle.length,
+      "{1} has no partition.",
+      "{1} have no partition.",
+      abbreviateNames(idle.map((one) => nameMember(one, names))),
+    ),
     text("Each partition goes to one member of a group. Stop the others, or use another group ID to get all records."),
   );
 }

@@ -1,6 +1,6 @@
 import type { GroupSample } from "../../../core/contract/lag";
 import type { PastMember } from "../../../core/contract/lag-past";
-import { nameMember } from "../member-name";
+import { type MemberNames, nameMember } from "../member-name";
 import { type KnownRoster, listAssigned } from "./activity-log";
 import type { PartitionMoves } from "./partition-moves";
 
@@ -12,6 +12,8 @@ export interface Stay {
   /** It is absent if the member was there before the known past. */
   readonly joinedAt?: number;
   leftAt?: number;
+  /** The name that its container gives it. */
+  readonly name?: string;
 }
 
 /** The partitions of a member, or all of them if its assignment is unknown. */
@@ -23,10 +25,14 @@ export const listOwnPartitions = (
   return partitions.filter(({ name }) => names?.includes(name) ?? true);
 };
 
-export const nameStay = ({ id, member }: Stay): string => nameMember(member ?? { id });
+export const nameStay = ({ id, member, name }: Stay): string => name ?? nameMember(member ?? { id }, undefined);
 
 /** Lists the stays in the order in which they began. */
-export function listStays(rosters: readonly KnownRoster[], { members: present = [] }: GroupSample): readonly Stay[] {
+export function listStays(
+  rosters: readonly KnownRoster[],
+  { members: present = [] }: GroupSample,
+  names?: MemberNames,
+): readonly Stay[] {
   const stays: Stay[] = [];
   const open = new Map<string, Stay>();
   for (const [index, { at, members, isFirst }] of rosters.entries()) {
@@ -36,7 +42,7 @@ export function listStays(rosters: readonly KnownRoster[], { members: present = 
       open.delete(id);
     }
     for (const [id, member] of members) {
-      const stay = open.get(id) ?? { id, joinedAt: index > 0 || isFirst ? at : undefined };
+      const stay = open.get(id) ?? { id, name: names?.get(id), joinedAt: index > 0 || isFirst ? at : undefined };
       if (!open.has(id)) stays.push(stay);
       open.set(id, stay);
       if (member) stay.member = { ...stay.member, ...member };

@@ -106,7 +106,7 @@ export const SLOW_MEMBER: CauseRule = {
     return {
       text: text(
         "{0} falls behind, while other members keep up with about as many records.",
-        nameMemberWithHost(member),
+        nameMemberWithHost(member, facts.judged.names),
       ),
       fix: text("Find out what slows this member down: its machine, or the records of its partitions."),
     };

@@ -1,8 +1,9 @@
 import type { TopKey, TransactionOwner, UnwrittenTopic } from "../../../core/contract/lag";
 import type { Text } from "../../../core/text";
 import type { GroupFacts } from "../facts";
+import type { LagCause } from "../lag-cause";
 import type { Timeline } from "../past/timeline";
-import type { GroupLag, LagCause, PartitionLag, VerdictState } from "../snapshot";
+import type { GroupLag, PartitionLag, VerdictState } from "../snapshot";
 
 /** What is read only to explain a verdict. */
 export interface Evidence {
@@ -30,6 +31,8 @@ export interface CauseFacts extends Evidence {
 export interface CauseRule extends Pick<LagCause, "id" | "clearsRecord"> {
   /** The verdicts that it can explain. Absent: it is worth saying beside any. */
   readonly states?: readonly VerdictState[];
+  /** True if the server's data proves it. The others are guessed from times, and give way to a container's fate. */
+  readonly isProven?: boolean;
   /** True if it is inferred from the leaves of members, which a debugger brings about too. */
   readonly restsOnLeaves?: boolean;
   /** Present if the cause can appear beside a harmless verdict, so that no finding would mention it. */

@@ -35,8 +35,11 @@ export const CAUSES: readonly CauseRule[] = [
 ];
 
 /** The cause of a group's verdict, or else what was checked. */
-export function explainGroup(judged: JudgedGroup, evidence: Evidence): Pick<GroupLag, "cause" | "checked"> {
-  if (!mayHaveCause(judged)) return {};
+export function explainGroup(judged: JudgedGroup & GroupLag, evidence: Evidence): Pick<GroupLag, "cause" | "checked"> {
+  const { programs, containers } = judged;
+  const ofContainer = containers?.note?.cause;
+  if (!mayHaveCause(judged)) return ofContainer ? { cause: ofContainer } : {};
+  if (programs?.isExcused && !ofContainer) return {};
   const { facts: group, history } = judged;
   const row = findWorstRow(judged);
   const { stalledAt, lastProgressAt } = judged.verdict;
@@ -50,9 +53,12 @@ export function explainGroup(judged: JudgedGroup, evidence: Evidence): Pick<Grou
     isRewound: history.marks.rewinds.has(row),
     getProgressAt: (other: number) => at(history.commits.committedSince, other),
   };
-  for (const { id, states, clearsRecord, explain } of CAUSES) {
+  for (const { id, states, clearsRecord, isProven, restsOnLeaves, explain } of CAUSES) {
+    if (ofContainer && !isProven) continue;
     const found = states?.includes(judged.verdict.state) === false ? undefined : explain(facts);
-    if (found) return { cause: { id, clearsRecord, ...found } };
+    if (found) return restsOnLeaves && programs?.hasOwnLeave ? {} : { cause: { id, clearsRecord, ...found } };
   }
-  return { checked: describeChecks(facts) };
+  if (ofContainer) return { cause: ofContainer };
+  const checked = describeChecks(facts);
+  return checked?.mayBeSlow && programs?.hasOwnLeave ? {} : { checked };
 }

@@ -14,14 +14,15 @@ import { suspectSlowHandler } from "./time-limit";
 export const REBALANCE_WAITS: CauseRule = {
   id: "rebalance-waits",
   states: ["STALLED"],
-  explain({ judged: { sample, verdict }, timeline }) {
+  explain({ judged, timeline }) {
+    const { sample, verdict } = judged;
     const { phase, type = "classic", members = [] } = sample;
     if (phase !== "rebalancing" || verdict.rejoins !== undefined) return undefined;
     // A classic group does not tell who has rejoined, but it can wait only for a member of its last generation.
     const earlier = new Set(timeline.membership.listRecorded().map(({ id }) => id));
     const awaited = members.filter(({ id, isOutdated }) => (type === "classic" ? earlier.has(id) : isOutdated));
     if (!awaited.length) return undefined;
-    const names = abbreviateNames(awaited.map(nameMemberWithHost));
+    const names = abbreviateNames(awaited.map((member) => nameMemberWithHost(member, judged.names)));
     return {
       text:
         awaited.length === 1
@@ -34,14 +35,15 @@ export const REBALANCE_WAITS: CauseRule = {
 
 export const DIFFERENT_SUBSCRIPTIONS: CauseRule = {
   id: "different-subscriptions",
+  isProven: true,
   clearsRecord: true,
   note: {
     rank: 3,
     omitsTroubled: true,
     format: (names) => text("The members of {0} subscribe to different topics.", names),
   },
-  explain({ judged: { sample } }) {
-    const { assignor, phase, members = [] } = sample;
+  explain({ judged }) {
+    const { assignor, phase, members = [] } = judged.sample;
     const library = findBlindAssignor(assignor);
     if (!library || phase !== "stable") return undefined;
     const [one, other] = Map.groupBy(
@@ -50,7 +52,7 @@ export const DIFFERENT_SUBSCRIPTIONS: CauseRule = {
     ).values();
     if (!one?.[0] || !other?.[0]) return undefined;
     const names = [one[0], other[0]].flatMap(({ member, topics }) => [
-      nameMember(member),
+      nameMember(member, judged.names),
       abbreviateNames(topics.map((topic) => shown(topic))),
     ]);
     return {
@@ -79,7 +81,7 @@ export const STALLED_MEMBER: CauseRule = {
     return {
       text: text(
         "{0} is stalled in all of its partitions, while other members keep up. It probably hangs, retries a record, or has paused.",
-        nameMemberWithHost(member),
+        nameMemberWithHost(member, facts.judged.names),
       ),
       fix: text("Look in that member's log. If it is left over or hangs, stop it, and the others take its partitions."),
     };

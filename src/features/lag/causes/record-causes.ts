@@ -11,6 +11,7 @@ import { findSlowRestart, keepsPolling, leavesBeforeDefault } from "./time-limit
 
 export const MALFORMED_RECORD: CauseRule = {
   id: "malformed-record",
+  isProven: true,
   states: ["STALLED", "SILENT", "STOPPED"],
   explain: ({ judged: { malformed } }) =>
     malformed && {
@@ -26,6 +27,7 @@ function hasAllCodecs({ membership }: CauseFacts["timeline"]): boolean {
 
 export const NEW_COMPRESSION: CauseRule = {
   id: "new-compression",
+  isProven: true,
   states: ["STALLED", "SILENT"],
   clearsRecord: true,
   explain: ({ newCodec, timeline }) =>
@@ -98,6 +100,7 @@ function describeRetries(facts: CauseFacts): Text | undefined {
 
 export const OPEN_TRANSACTION: CauseRule = {
   id: "open-transaction",
+  isProven: true,
   states: ["TXN_BLOCKED"],
   explain: ({ transaction }) =>
     transaction && {
@@ -111,6 +114,7 @@ export const OPEN_TRANSACTION: CauseRule = {
 
 export const DELETED_UNREAD: CauseRule = {
   id: "deleted-unread",
+  isProven: true,
   // Beside a problem, it would be taken for the cause of that.
   states: ["OK", "TXN_TAIL", "CATCHING_UP", "UNKNOWN"],
   note: { rank: 1, format: (names) => text("Records were probably deleted before {0} read them.", names) },

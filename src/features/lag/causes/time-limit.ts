@@ -5,7 +5,7 @@ import { duration, joinSentences, type Text, text } from "../../../core/text";
 import { listStays } from "../activity/stays";
 import { inferPollLimit } from "../activity/unrecorded-limit";
 import { findLibrary, nameLimit } from "../member-library";
-import { nameMemberWithHost } from "../member-name";
+import { type MemberNames, nameMemberWithHost } from "../member-name";
 import { type Drop, findLateLeave, listDrops, measureEarliestDrop, measureLatestDrop } from "../past/drops";
 import type { CauseFacts, CauseRule } from "./cause";
 
@@ -22,8 +22,8 @@ function adviseHandler(member: PastMember, { kind }: HandlerLimit): Text {
     : text("Do less work between two polls, or raise that limit.");
 }
 
-const listFigures = (member: PastMember, limit: HandlerLimit) =>
-  [nameMemberWithHost(member), nameLimit(findLibrary(member), limit.kind), duration(limit.ms)] as const;
+const listFigures = (member: PastMember, limit: HandlerLimit, names: MemberNames) =>
+  [nameMemberWithHost(member, names), nameLimit(findLibrary(member), limit.kind), duration(limit.ms)] as const;
 
 function findDrops({ judged, group: { takenAt, limits }, timeline, standingSince }: CauseFacts): readonly Drop[] {
   if (judged.verdict.state !== "FALLING_BEHIND" && standingSince !== undefined)
@@ -57,7 +57,7 @@ function explainUnrecordedLimit({ judged, group, timeline, standingSince }: Caus
   );
   if (isOver) return undefined;
   const library = findLibrary(last.member);
-  const figures = [nameMemberWithHost(last.member), duration(ms), nameLimit(library, "poll")] as const;
+  const figures = [nameMemberWithHost(last.member, judged.names), duration(ms), nameLimit(library, "poll")] as const;
   return {
     text:
       ms === library.unrecordedPollMs
@@ -92,7 +92,7 @@ export const TIME_LIMIT: CauseRule = {
     return {
       text: text(
         "{0} left the group after its {1} of {2} had run out, so its handler is probably too slow.",
-        ...listFigures(member, limit),
+        ...listFigures(member, limit, facts.judged.names),
       ),
       fix: joinSentences(
         adviseHandler(member, limit),
@@ -138,8 +138,11 @@ export function leavesBeforeDefault({ timeline: { membership }, group, standingS
 }
 
 /** The user can see at once whether the program still runs, which Kafka shows only when it rejoins. */
-function describeDoubtfulDrop({ member, limit }: Drop): Text {
-  const fact = text("{0} left after its {1} of {2}, so it has crashed or is too slow.", ...listFigures(member, limit));
+function describeDoubtfulDrop({ member, limit }: Drop, names: MemberNames): Text {
+  const fact = text(
+    "{0} left after its {1} of {2}, so it has crashed or is too slow.",
+    ...listFigures(member, limit, names),
+  );
   const library = findLibrary(member);
   if (!library.unrecordedPollMs) return fact;
   return joinSentences(
@@ -154,21 +157,21 @@ function describeDoubtfulDrop({ member, limit }: Drop): Text {
 /** Why a slow handler can be neither shown nor ruled out; undefined if nothing points to one. */
 export function suspectSlowHandler(facts: CauseFacts): Text | undefined {
   const drop = findDrops(facts)[0] ?? findSlowRestart(facts);
-  if (drop) return describeDoubtfulDrop(drop);
+  if (drop) return describeDoubtfulDrop(drop, facts.judged.names);
   const owner = findOwner(facts);
   const library = findLibrary(owner?.member);
   const { unrecordedPollMs: ms } = library;
   if (owner && ms && owner.quietMs <= measureLatestDrop({ kind: "poll", ms }))
     return text(
       "{0} stays in the group until its {1} runs out, which is {2} by default, so it may only be slow.",
-      nameMemberWithHost(owner.member),
+      nameMemberWithHost(owner.member, facts.judged.names),
       nameLimit(library, "poll"),
       duration(ms),
     );
   return owner?.isOverdue === false
     ? text(
         "{0} has not been dropped at its {1} of {2} yet, so it may only be slow.",
-        ...listFigures(owner.member, owner.limit),
+        ...listFigures(owner.member, owner.limit, facts.judged.names),
       )
     : undefined;
 }

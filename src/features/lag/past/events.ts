@@ -59,7 +59,7 @@ function listEvents(timeline: Timeline, group: GroupFacts, isLooping: boolean): 
   const series = groupAbsences(listAbsences(changes, group), group);
   const ofMembers = series.flatMap((absences) =>
     absences.length >= MIN_SERIES
-      ? describeRestarts(absences, timeline, isLooping && absences === series.at(-1))
+      ? describeRestarts(absences, timeline, group, isLooping && absences === series.at(-1))
       : absences.flatMap((absence) => describeAbsence(absence, timeline, group)),
   );
   const ofOffsets = timeline.incidents
@@ -103,6 +103,7 @@ function groupAbsences(absences: readonly Absence[], { takenAt, limits }: GroupF
 function describeRestarts(
   absences: readonly Absence[],
   { incidents }: Timeline,
+  { placement }: GroupFacts,
   isOngoing: boolean,
 ): readonly LagEvent[] {
   const joins = absences.flatMap(({ join }) => join ?? []);
@@ -112,7 +113,12 @@ function describeRestarts(
   const [client, other] = new Set(joins.flatMap((join) => join.client || []));
   const sentence =
     client !== undefined && other === undefined
-      ? plural(times, "{1} left and rejoined.", "{1} left and rejoined {0} times.", nameClient(client))
+      ? plural(
+          times,
+          "{1} left and rejoined.",
+          "{1} left and rejoined {0} times.",
+          placement?.clients.get(client) ?? nameClient(client),
+        )
       : plural(times, "A consumer left, and one joined.", "Consumers left and rejoined {0} times.");
   const isTrouble =
     isOngoing ||
@@ -125,7 +131,7 @@ function describeAbsence(absence: Absence, timeline: Timeline, group: GroupFacts
   const { from, to, isEmpty, isLowerBound, join } = absence;
   const ms = (to ?? group.takenAt) - from;
   if (!isEmpty || (ms < group.limits.earliest && (join || isLowerBound))) {
-    return isLowerBound ? [] : describeRestarts([absence], timeline, false);
+    return isLowerBound ? [] : describeRestarts([absence], timeline, group, false);
   }
   const effect = describeLag(timeline, from, to, group);
   // A group that is new, or unused, has had no outage.

@@ -1,4 +1,4 @@
-// Adds what the user's programs explain to the groups of a snapshot. Only the editor reads it.
+// Adds what the user's programs explain to the groups of a snapshot, before their causes are sought.
 import {
   getRun,
   isContainerRun,
@@ -14,14 +14,13 @@ import {
 import { listSuspects } from "../../programs/list-suspects";
 import { selectContained } from "../../programs/match-containers";
 import { describePause, noteDoubtfulPause } from "../../programs/words";
-import { CAUSES } from "../causes/causes";
-import type { LockWait } from "../containers/group-containers";
-import { markContainers } from "../containers/mark-containers";
 import { isLowerBound } from "../facts";
 import { JudgedGroup, type JudgedPartition } from "../judged";
 import type { LagEvent } from "../past/story";
 import { type GroupLag, type LagSnapshot, STANDING, type VerdictState } from "../snapshot";
+import type { LockWait } from "./container-facts";
 import { type Excuse, excuseWait, listInvolved, type Wait } from "./excuse-wait";
+import { findContainers } from "./find-containers";
 import { getHeld, listOwnStays, type OwnStay } from "./own-stays";
 import { noteOwnPause } from "./pause-words";
 
@@ -43,29 +42,29 @@ export function markPrograms({ groups }: LagSnapshot, facts: ProgramFacts, lockW
   for (const group of judged) {
     const own = stays.get(group) ?? [];
     const waits = listWaits(group);
-    markGroup(group, own, waits, facts);
-    if (contained.length && !group.sample.query)
-      markContainers({ group, stays: own, waits, lockWaits, neighbors, serverRuns }, contained);
+    const { ownAction, programs } = assessPauses(group, own, waits, facts);
+    const containers = findContainers({ group, ownAction, stays: own, waits, lockWaits, neighbors, serverRuns });
+    // A crash is never excused.
+    const isOverruled = containers?.note?.cause !== undefined && ownAction !== "edit";
+    Object.assign(group, { ownAction: isOverruled ? undefined : ownAction, programs, containers });
   }
 }
 
-function markGroup(
+function assessPauses(
   group: JudgedGroup & GroupLag,
   stays: readonly OwnStay[],
   waits: readonly Wait[],
   facts: ProgramFacts,
-): void {
+): Pick<GroupLag, "ownAction" | "programs"> {
   const { state } = group.verdict;
   const excuse = group.sample.failure ? undefined : findExcuse(group, stays, waits);
   const pause = excuse?.kind === "pause" ? notePause(group, excuse) : undefined;
   const isExcused =
     excuse !== undefined && (waits.length > 0 || UNSETTLED.includes(state) || holdsUpRecords(group, excuse));
-  const { cause, checked } = group;
-  const hidesCause = isExcused || restsOnOwnLeave(group, stays);
-  const marks: Partial<GroupLag> = {
-    ...(isExcused && { ownAction: group.ownAction === "edit" ? "edit" : excuse.kind }),
-    ...(hidesCause && { cause: undefined, checked: undefined, excused: { cause, checked } }),
+  return {
+    ownAction: isExcused && group.ownAction !== "edit" ? excuse.kind : group.ownAction,
     programs: {
+      isExcused,
       pause: excuse ? pause : noteDoubt(group, stays, waits, facts),
       members: new Map(stays.flatMap(({ id, leftAt, program }) => (program && !leftAt ? [[id, program]] : []))),
       hasOwnLeave: isOwnLeave(findLastLeave(stays)),
@@ -73,7 +72,6 @@ function markGroup(
         ABSENCES.includes(kind) && excuseWait(stays, { from, to, partition: position }) !== undefined,
     },
   };
-  Object.assign(group, marks);
 }
 
 /** No timeout of a client is meant to outlast a paused container, so there is no advice. */
@@ -178,9 +176,3 @@ const findLastLeave = (stays: readonly OwnStay[]): OwnStay | undefined =>
   stays.filter(({ leftAt }) => leftAt).sort((one, other) => (other.leftAt ?? 0) - (one.leftAt ?? 0))[0];
 
 const isOwnLeave = (stay: OwnStay | undefined): boolean => (stay?.droppedIn ?? stay?.stoppedAt) !== undefined;
-
-/** Whether the cause is inferred from leaves, the last of which the user has brought about. */
-function restsOnOwnLeave({ cause, checked }: GroupLag, stays: readonly OwnStay[]): boolean {
-  const restsOnLeaves = cause ? CAUSES.find(({ id }) => id === cause.id)?.restsOnLeaves : checked?.mayBeSlow;
-  return restsOnLeaves === true && isOwnLeave(findLastLeave(stays));
-}

@@ -4,10 +4,10 @@ import { getRun, type Pause, type Period, type ProgramFacts, TOLERANCE_MS } from
 import { matchMember, selectContained } from "../../programs/match-containers";
 import { type Join, type JoinMatch, matchJoins } from "../../programs/match-joins";
 import { listStays, type Stay } from "../activity/stays";
-import { listContainerStays } from "../containers/container-stays";
 import { LIMITS } from "../facts";
 import type { JudgedGroup } from "../judged";
 import { findLibrary } from "../member-library";
+import { listContainerStays } from "./container-stays";
 import { isTooEarlyForDrop, listMemberPauses } from "./member-pauses";
 
 export interface OwnStay extends Stay, JoinMatch {
@@ -60,7 +60,7 @@ export function listOwnStays(
   return byGroup;
 }
 
-function toJoin({ joinedAt, leftAt, member }: Stay, knownSince: number): Join {
+export function toJoin({ joinedAt, leftAt, member }: Stay, knownSince: number): Join {
   const { host = "", sessionMs } = member ?? {};
   return {
     at: joinedAt,

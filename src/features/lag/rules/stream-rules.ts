@@ -11,6 +11,7 @@ import {
   stuckTimeoutFor,
   waited,
 } from "../facts";
+import { nameConsumer } from "../member-name";
 import {
   addInputs,
   EMPTY,
@@ -119,12 +120,13 @@ const IDLE_HOLDER: Rule = {
   inputs: (facts) => ({ ...holdInputs(facts), idleMs: findHolder(facts)?.idle ?? null }),
   stalledFor: heldFor,
   text(facts) {
-    const { clientId = "", pending = 0n, idle = 0 } = findHolder(facts) ?? {};
+    const { id = "", clientId, pending = 0n, idle = 0 } = findHolder(facts) ?? {};
+    const name = nameConsumer({ id, clientId }, facts.group.placement?.names);
     return pending === 1n
-      ? text("The consumer {0} holds 1 pending entry, and has been idle for {1}.", clientId, duration(idle))
+      ? text("The consumer {0} holds 1 pending entry, and has been idle for {1}.", name, duration(idle))
       : text(
           "The consumer {0} holds {1} pending entries, and has been idle for {2}.",
-          clientId,
+          name,
           count(pending),
           duration(idle),
         );

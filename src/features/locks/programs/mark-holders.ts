@@ -1,4 +1,4 @@
-// Adds the holder's program, and what its pauses explain, to the locks of a sample. Only the editor reads it.
+// Adds the holder's program, and what its pauses explain, to the locks of a sample.
 
 import {
   getRun,

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { inEnglish } from "../../../../src/core/text";
 import { CAUSES } from "../../../../src/features/lag/causes/causes";
-import { apiLag, maskCauses } from "../../../../src/observer/operations/lag";
+import { apiLag, withoutKeys } from "../../../../src/observer/operations/lag";
 import { type Offsets, type Script, steady, toTime, World } from "../past/world";
 import { member } from "../scenario";
 import { assigned, explain, looping, slow } from "./scripts";
@@ -150,7 +150,10 @@ describe("the cause of a growing lag", () => {
     const snapshot = { takenAt: 0, groups: [await new World(hot(184), 1_002).look()], missing: [] };
     const { groups } = apiLag(snapshot);
     assert.match(JSON.stringify(groups), /ann@/);
-    assert.match(JSON.stringify(maskCauses(groups, snapshot, inEnglish)), /^(?!.*ann@).*have the same key/);
+    assert.match(
+      JSON.stringify(apiLag(snapshot, [], withoutKeys(snapshot, inEnglish))),
+      /^(?!.*ann@).*have the same key/,
+    );
   });
 });
 

@@ -4,6 +4,7 @@ import { JOB_STATES, type JobFigures, type JobQueue, type JobState } from "../..
 import { getLibrary, parseQueueId } from "../../../../core/frameworks/job-queues/queue-ids";
 import { type LocaleContext, plural, type Text, text, verbatim } from "../../../../core/text";
 import { jobFigures } from "../../../../features/lag/job-rows";
+import { nameConsumer } from "../../../../features/lag/member-name";
 import type { Fact, Tabs } from "../../../../webview/shared/heading";
 import type { FrameParts } from "../../frame/kind";
 import { TableWriter } from "../../frame/table-writer";
@@ -106,7 +107,7 @@ function listFacts(snapshot: JobsSnapshot, { workers, isPaused, waiting }: JobFi
   const facts = [...verdict];
   if (isPaused) facts.push(write.fact(text("The queue is paused"), { tone: "warning" }));
   else if (workers && (workers.length || !verdict.length)) {
-    const names = workers.slice(0, MAX_NAMES).map(({ name }) => group?.containers?.rename(name) ?? name);
+    const names = workers.slice(0, MAX_NAMES).map(({ name }) => nameConsumer({ id: name }, group?.names));
     const title = names.length ? verbatim(names.join(", ")) : undefined;
     facts.push(write.fact(plural(workers.length, "1 worker", "{0} workers"), { title }));
   }

@@ -2,7 +2,7 @@
 import type { ContainerRun } from "../../../../core/contract/programs";
 import { joinSentences, type Text, text } from "../../../../core/text";
 import { abbreviateNames } from "../../../../core/wording/abbreviate-names";
-import type { ContainerNote } from "../../../../features/lag/containers/group-containers";
+import type { ContainerNote } from "../../../../features/lag/programs/container-facts";
 import type { GroupLag } from "../../../../features/lag/snapshot";
 import type { Section, Sentence } from "../../../../webview/panel/protocol/sections";
 import type { TableWriter } from "../../frame/table-writer";

@@ -2,7 +2,7 @@
 
 import { endSentence } from "../../../../core/failure";
 import { clockTime, duration, inEnglish, joinSentences, type Text, text } from "../../../../core/text";
-import { getLeadingNote, renameIn } from "../../../../features/lag/containers/group-containers";
+import { getLeadingNote, getServerCause } from "../../../../features/lag/containers/group-containers";
 import { hasLead } from "../../../../features/lag/group-text";
 import { type GroupLag, isStanding } from "../../../../features/lag/snapshot";
 import { headline } from "./group-rows";
@@ -13,7 +13,9 @@ export function describeFinding(group: GroupLag): Text {
   if (group.ownAction === "pause") return headline(group);
   const leading = getLeadingNote(group);
   if (leading)
-    return [leading.text, ...[leading.advice, cause?.text].flatMap((one) => one ?? [])].reduce(joinSentences);
+    return [leading.text, ...[leading.advice, getServerCause(group)?.text].flatMap((one) => one ?? [])].reduce(
+      joinSentences,
+    );
   const { note } = group.containers ?? {};
   // The sentence of a stall already has its time.
   const lastProgressAt = verdict.state === "STALLED" ? undefined : verdict.lastProgressAt;
@@ -28,7 +30,7 @@ export function describeFinding(group: GroupLag): Text {
     ...(cause ? [cause.fix] : []),
     ...(programs?.pause ? [programs.pause.text] : []),
   ];
-  return renameIn(group, sentences.reduce(joinSentences));
+  return sentences.reduce(joinSentences);
 }
 
 /** A decoder's fault is a sentence, while a JSON error has no period. */

@@ -5,10 +5,10 @@ import { clip } from "../../../../core/bytes";
 import type { LagKind, NextRecord, PartitionSample } from "../../../../core/contract/lag";
 import { plural, text } from "../../../../core/text";
 import { chooseAdvice, formatCause, LOOP_ADVICE } from "../../../../features/lag/advice";
-import { getLeadingNote } from "../../../../features/lag/containers/group-containers";
+import { getLeadingNote, getServerCause } from "../../../../features/lag/containers/group-containers";
 import { listHeldUp } from "../../../../features/lag/held-up";
 import { countFailedJobs, jobFigures } from "../../../../features/lag/job-rows";
-import { type GroupLag, getDeadLetters, isStanding, streamFigures } from "../../../../features/lag/snapshot";
+import { type GroupLag, getDeadLetters, isExcused, isStanding, streamFigures } from "../../../../features/lag/snapshot";
 import { listLagRules } from "../../../../features/rules/catalog";
 import { OPEN_LINK } from "../../frame/failure-link";
 import { linkRules } from "../../frame/rule-links";
@@ -35,7 +35,8 @@ export function explainVerdict(group: GroupLag, actions: readonly string[], getR
 
 /** A verdict of trouble as a line below a container's note. Its advice stays only if the server's data proves a cause. */
 export function explainBesideNote(group: GroupLag, getRecord?: GetRecord): Cause | undefined {
-  const { cause, verdict } = group;
+  const { verdict } = group;
+  const cause = getServerCause(group);
   if (!getLeadingNote(group) || !(cause || isStanding(group) || isTrouble(VERDICT[verdict.state].tone)))
     return undefined;
   const skip = getRecord && verdict.state !== "DATA_LOSS" ? chooseMalformedStep(group, getRecord) : undefined;
@@ -51,7 +52,7 @@ export function explainBesideNote(group: GroupLag, getRecord?: GetRecord): Cause
 function explainState(group: GroupLag, actions: readonly string[], getRecord?: GetRecord): Cause {
   const { sample, verdict } = group;
   const { link } = sample;
-  const advice = group.ownAction ? undefined : chooseAdvice(group);
+  const advice = chooseAdvice(group);
   return {
     finding: headline(group),
     tone: sample.failure ? "error" : groupTone(group),
@@ -93,7 +94,7 @@ function chooseQueueStep(group: GroupLag): NextStep {
 
 function chooseGroupStep(group: GroupLag, getRecord?: GetRecord): NextStep {
   const { sample, verdict } = group;
-  if (group.cause?.clearsRecord || (group.excused && verdict.state !== "STOPPED")) return {};
+  if (group.cause?.clearsRecord || (isExcused(group) && verdict.state !== "STOPPED")) return {};
   const skip = getRecord && verdict.state !== "DATA_LOSS" ? chooseMalformedStep(group, getRecord) : undefined;
   if (skip) return skip;
   if (sample.query) return {};

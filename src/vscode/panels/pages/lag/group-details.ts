@@ -3,7 +3,6 @@ import type { LocalProcess } from "../../../../core/contract/programs";
 import { duration, type LocaleContext, type Text, text } from "../../../../core/text";
 import { abbreviateNames } from "../../../../core/wording/abbreviate-names";
 import { explainDeadLetters } from "../../../../core/wording/dead-letter-text";
-import { withContainerNames } from "../../../../features/lag/containers/group-containers";
 import { isStoppedGroup } from "../../../../features/lag/group-text";
 import { countFailedJobs, jobFigures } from "../../../../features/lag/job-rows";
 import { nameMember } from "../../../../features/lag/member-name";
@@ -43,14 +42,14 @@ export function groupDetails(
 ): Details | undefined {
   const group = groups.find((candidate) => candidate.sample.id === id);
   if (!group) return undefined;
-  const write = new TableWriter(withContainerNames(group, reader));
+  const write = new TableWriter(reader);
   const view = KIND_VIEWS[group.sample.kind];
   const period = { from: takenAt - (extras.periodMs ?? choosePeriod().ms), to: takenAt };
   const story = readStory(group, period);
   const chart = lagChart(group, story, period, write);
   const { programs = [] } = extras;
   const activity = group.activity?.();
-  const { runs = [], serverRuns = [], areAll, rename } = group.containers ?? {};
+  const { runs = [], serverRuns = [], areAll } = group.containers ?? {};
   // An exit may be newer than the sample.
   const ofPrograms = [
     ...writeProgramEvents(areAll ? [] : programs, period, write),
@@ -80,7 +79,7 @@ export function groupDetails(
   const own = (view.sections?.(group, write, extras) ?? []).map((section) => withoutLink(section, cause));
   const members = group.sample.query
     ? checkpointFacts(group.sample.query, write)
-    : view.members(group.sample, write, activity, rename);
+    : view.members(group.sample, write, group.names, activity);
   const facts = { ...factsSection(group, write), title: write.say(text("Statistics")) };
   return {
     title: view.formatName(id),
@@ -104,7 +103,7 @@ export function groupDetails(
 /** The members that probably belong to a process. */
 function nameMembers({ sample, programs }: GroupLag, { pid }: LocalProcess): Text | undefined {
   const own = (sample.members ?? []).filter(({ id }) => programs?.members.get(id)?.process?.pid === pid);
-  const names = own.map(nameMember);
+  const names = own.map((member) => nameMember(member, undefined));
   return names.length ? text("probably {0}", abbreviateNames(names)) : undefined;
 }
 

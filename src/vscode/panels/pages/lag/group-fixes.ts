@@ -1,7 +1,7 @@
 import type { ConnectorEditId } from "../../../../core/contract/lag";
 import { type Text, text } from "../../../../core/text";
 import { listHeldUp } from "../../../../features/lag/held-up";
-import type { GroupLag } from "../../../../features/lag/snapshot";
+import { type GroupLag, isExcused } from "../../../../features/lag/snapshot";
 import { hasEditableOffsets, PARTITION_ACTIONS } from "./partition-table";
 
 /** The actions of a row that only some kinds have. */
@@ -24,10 +24,14 @@ export const CONNECTOR_ACTIONS: readonly {
   { id: "resumeConnector", label: text("Resume Connector…"), icon: "play" },
 ];
 
+/** A consumer that is slow, paused or waiting for a lock would only lose the record that is skipped. */
+const mayBeHeldByRecord = (group: GroupLag): boolean =>
+  !group.checked?.mayBeSlow && !isExcused(group) && !group.containers?.note?.wait;
+
 /** The edits that fit the state of a Kafka group, for the buttons of its details. */
 export const listFixes = (group: GroupLag): readonly string[] => [
   ...(group.sample.connector?.edits ?? []),
-  ...(hasEditableOffsets(group.sample) && !(group.excused ?? group).checked?.mayBeSlow && listHeldUp(group).length
+  ...(hasEditableOffsets(group.sample) && mayBeHeldByRecord(group) && listHeldUp(group).length
     ? [PARTITION_ACTIONS.skip.id]
     : []),
 ];

@@ -2,9 +2,10 @@ import { shown } from "../../../../core/bytes";
 import type { GroupSample, LagKind } from "../../../../core/contract/lag";
 import { count, duration, joinSentences, type LocaleContext, type Text, text } from "../../../../core/text";
 import { explainDeadLetters } from "../../../../core/wording/dead-letter-text";
-import { getLeadingNote, withContainerNames } from "../../../../features/lag/containers/group-containers";
+import { getLeadingNote } from "../../../../features/lag/containers/group-containers";
 import { describeVerdict } from "../../../../features/lag/group-text";
 import { nameMember } from "../../../../features/lag/member-name";
+import { OWN_ACTIONS } from "../../../../features/lag/own-actions";
 import {
   type GroupLag,
   getDeadLetters,
@@ -68,7 +69,7 @@ export function groupRow(group: GroupLag, reader: LocaleContext, actions: readon
   const closely = range !== undefined;
   const remark = needsLook(group) ? undefined : group.cause?.text;
   const caveat = closely ? (remark ?? findLagCaveat(group)) : undefined;
-  const write = new TableWriter(withContainerNames(group, reader));
+  const write = new TableWriter(reader);
   const { sample, verdict, containers } = group;
   const view = KIND_VIEWS[sample.kind];
   return {
@@ -93,7 +94,7 @@ export function groupRow(group: GroupLag, reader: LocaleContext, actions: readon
     search: [
       sample.id,
       ...(sample.members ?? []).map(
-        (one) => `${one.clientId} ${one.host} ${sample.kind === "group" ? nameMember(one) : ""}`,
+        (one) => `${one.clientId} ${one.host} ${sample.kind === "group" ? nameMember(one, undefined) : ""}`,
       ),
       ...[...(containers?.members.values() ?? [])].map(({ name }) => name),
     ].join("\n"),
@@ -104,11 +105,6 @@ export function groupRow(group: GroupLag, reader: LocaleContext, actions: readon
     actions,
   };
 }
-
-const OWN_ACTIONS = {
-  stop: text("Its consumer left when you stopped a program in this window."),
-  edit: text("You changed its offsets in this window."),
-};
 
 /** The verdict of a group, after its reason if that is the user's own action or a halted connector. A container's fate replaces it. */
 export function headline(group: GroupLag): Text {

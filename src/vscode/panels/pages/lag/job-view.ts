@@ -3,6 +3,7 @@ import { JOB_STATES, type JobFigures, type JobState } from "../../../../core/con
 import { parseQueueId } from "../../../../core/frameworks/job-queues/queue-ids";
 import { count, plural, type Text, text, timestamp } from "../../../../core/text";
 import { formatQueueName, jobFigures } from "../../../../features/lag/job-rows";
+import { nameConsumer } from "../../../../features/lag/member-name";
 import { formatJobCount, STATE_LABELS } from "../monitors/job-states";
 import { timeLag } from "../monitors/lag-figures";
 import type { KindView } from "./kind-view";
@@ -80,7 +81,7 @@ export const JOBS_VIEW: KindView = {
     return [{ kind: "counts", id: "counts", row: sample.id, counts }];
   },
   facts: () => [],
-  members(sample, write, _, rename = String) {
+  members(sample, write, names) {
     const workers = jobFigures(sample)?.workers;
     return write.table(
       "members",
@@ -94,7 +95,7 @@ export const JOBS_VIEW: KindView = {
       (workers ?? []).map(({ name, seenAt }, index) => ({
         id: `${index}`,
         cells: {
-          worker: rename(shown(name)),
+          worker: nameConsumer({ id: name }, names),
           seen: write.figure(seenAt === undefined ? UNKNOWN : timestamp(seenAt), seenAt),
         },
       })),

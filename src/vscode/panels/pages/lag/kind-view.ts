@@ -2,6 +2,7 @@ import type { GroupSample } from "../../../../core/contract/lag";
 import type { Program } from "../../../../core/contract/programs";
 import type { Text } from "../../../../core/text";
 import type { GroupActivity } from "../../../../features/lag/activity/activity";
+import type { MemberNames } from "../../../../features/lag/member-name";
 import type { GroupLag } from "../../../../features/lag/snapshot";
 import type { Section } from "../../../../webview/panel/protocol/sections";
 import type { Column, Row } from "../../../../webview/panel/protocol/table";
@@ -15,9 +16,6 @@ export interface Extras {
   /** The length of the past that is shown. */
   readonly periodMs?: number;
 }
-
-/** Gives a member the name of its container. */
-export type Rename = (name: string) => string;
 
 /** How the panel shows the rows of one kind. */
 export interface KindView {
@@ -49,7 +47,7 @@ export interface KindView {
   /** The details between the verdict and the facts. */
   sections?(group: GroupLag, write: TableWriter, extras: Extras): readonly Section[];
   facts(sample: GroupSample): readonly (readonly [label: Text, value: Text | undefined])[];
-  members(sample: GroupSample, write: TableWriter, activity?: GroupActivity, rename?: Rename): Section;
+  members(sample: GroupSample, write: TableWriter, names: MemberNames, activity?: GroupActivity): Section;
 }
 
 export interface KindFacet {

@@ -1,8 +1,6 @@
 import type { Position } from "../../../../core/contract/lag";
 import { joinSentences, text } from "../../../../core/text";
 import { type GroupActivity, SYMPTOMS } from "../../../../features/lag/activity/activity";
-import { renameClients } from "../../../../features/lag/containers/group-containers";
-import { selectRemarks } from "../../../../features/lag/containers/shown-remarks";
 import type { LagEvent } from "../../../../features/lag/past/story";
 import type { GroupLag } from "../../../../features/lag/snapshot";
 import type { Section, Sentence, TimelineEvent } from "../../../../webview/panel/protocol/sections";
@@ -43,7 +41,7 @@ export function listEvents(
     (event): TimelineEvent => ({
       at: event.from,
       until: event.to ?? "now",
-      text: write.say(renameClients(group, event)),
+      text: write.say(event.text),
       tone: eventTone(event, group),
       ...(event.position && linkRecord(group, event.position, write)),
     }),
@@ -84,7 +82,7 @@ function writeNote({ summary, caveat, events }: GroupActivity, write: TableWrite
 export function writeRemarks(group: GroupLag, { remarks }: GroupActivity, write: TableWriter): Section {
   const { sample } = group;
   const link = { label: write.say(text("Reset to Earliest…")), action: RESET_TO_EARLIEST, row: sample.id };
-  const lines = selectRemarks(group, remarks).map(
+  const lines = remarks.map(
     ({ symptom, text: sentences, offersReset }): Sentence => ({
       text: write.say(joinSentences(SYMPTOMS[symptom], sentences)),
       ...(offersReset && hasEditableOffsets(sample) && { link }),

@@ -6,13 +6,12 @@ import { quoteForShell } from "../../../../core/input/shell-words";
 import { clockTime, count, duration, text } from "../../../../core/text";
 import { inSense } from "../../../../core/wording/in-sense";
 import type { ActiveMember, GroupActivity } from "../../../../features/lag/activity/activity";
-import { nameMember } from "../../../../features/lag/member-name";
+import { type MemberNames, nameConsumer, nameMember } from "../../../../features/lag/member-name";
 import { isMemberless } from "../../../../features/lag/sample";
 import type { Section } from "../../../../webview/panel/protocol/sections";
 import type { Row } from "../../../../webview/panel/protocol/table";
 import type { TableWriter } from "../../frame/table-writer";
 import { collapse } from "../monitors/cause";
-import type { Rename } from "./kind-view";
 
 /** Kafka's tool for each type of group, and its option for a topic. */
 const DELETE_COMMANDS: ReadonlyMap<string | undefined, readonly [tool: string, option: string]> = new Map([
@@ -34,12 +33,7 @@ export function leftTopics({ id, type, leftTopics: topics }: GroupSample, write:
 
 const areKnown = ({ members, phase }: GroupSample): boolean => members !== undefined || isMemberless(phase);
 
-export function queueConsumerTable(
-  sample: GroupSample,
-  write: TableWriter,
-  _?: GroupActivity,
-  rename: Rename = String,
-): Section {
+export function queueConsumerTable(sample: GroupSample, write: TableWriter, names: MemberNames): Section {
   return write.table(
     "members",
     text("Consumers"),
@@ -50,7 +44,7 @@ export function queueConsumerTable(
     ],
     (sample.members ?? []).map(({ id, clientId, host }) => ({
       id,
-      cells: { client: rename(shown(clientId)), host: shown(host), member: shown(id) },
+      cells: { client: nameConsumer({ id, clientId }, names), host: shown(host), member: shown(id) },
     })),
     areKnown(sample) ? undefined : text("The consumers are unknown."),
   );
@@ -59,8 +53,8 @@ export function queueConsumerTable(
 export function memberTable(
   sample: GroupSample,
   write: TableWriter,
+  names: MemberNames,
   activity?: GroupActivity,
-  rename: Rename = String,
 ): Section {
   const active = new Map(activity?.members.map((member) => [member.id, member]));
   return write.table(
@@ -75,7 +69,7 @@ export function memberTable(
       write.figures("session", text("Session Timeout"), 120),
       write.column("member", text("Member"), { grow: 3, minWidth: 120 }),
     ],
-    (sample.members ?? []).map((member) => memberRow(member, rename(nameMember(member)), active.get(member.id), write)),
+    (sample.members ?? []).map((member) => memberRow(member, nameMember(member, names), active.get(member.id), write)),
     areKnown(sample) ? undefined : text("The members are unknown."),
   );
 }

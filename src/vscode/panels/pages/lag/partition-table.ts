@@ -138,9 +138,7 @@ function partitionRow(
         sample.member === undefined
           ? write.muted(NONE)
           : {
-              text: owner
-                ? `${(group.containers?.rename ?? String)(nameMember(owner))} ${shown(owner.host)}`
-                : shown(sample.member),
+              text: owner ? `${nameMember(owner, group.names)} ${shown(owner.host)}` : shown(sample.member),
               title: shown(sample.member),
             },
     },

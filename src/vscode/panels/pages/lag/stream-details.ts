@@ -1,10 +1,10 @@
 import type { GroupSample } from "../../../../core/contract/lag";
 import type { StreamFigures } from "../../../../core/contract/queue-figures";
 import { count, duration, type Text, text, verbatim } from "../../../../core/text";
+import { type MemberNames, nameConsumer } from "../../../../features/lag/member-name";
 import { streamFigures } from "../../../../features/lag/snapshot";
 import type { Section } from "../../../../webview/panel/protocol/sections";
 import type { TableWriter } from "../../frame/table-writer";
-import type { Rename } from "./kind-view";
 
 /** The parts of the lag of a stream's group. The pending entries lead to their page. */
 export function streamCounts(sample: GroupSample, write: TableWriter): readonly Section[] {
@@ -39,12 +39,7 @@ function undeliveredText({ undelivered, isExact }: StreamFigures): Text {
   return isExact ? count(undelivered) : text("{0} (reported by Redis, not verified)", count(undelivered));
 }
 
-export function consumerTable(
-  { members, phase }: GroupSample,
-  write: TableWriter,
-  _?: unknown,
-  rename: Rename = String,
-): Section {
+export function consumerTable({ members, phase }: GroupSample, write: TableWriter, names: MemberNames): Section {
   return write.table(
     "members",
     text("Consumers"),
@@ -56,7 +51,7 @@ export function consumerTable(
     (members ?? []).map(({ id, clientId, pending = 0n, idle = 0 }) => ({
       id,
       cells: {
-        client: rename(clientId),
+        client: nameConsumer({ id, clientId }, names),
         pending: write.figure(count(pending), pending.toString()),
         idle: write.figure(duration(idle), idle),
       },

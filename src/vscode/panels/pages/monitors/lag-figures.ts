@@ -1,8 +1,9 @@
 import type { GroupSample, PartitionSample, Problem } from "../../../../core/contract/lag";
 import { count, duration, plural, type Text, text } from "../../../../core/text";
 import { HOUR_MS, MINUTE_MS } from "../../../../core/time-units";
-import { type ContainerNote, getLeadingNote, isCrashLoop } from "../../../../features/lag/containers/group-containers";
+import { getLeadingNote, isCrashLoop } from "../../../../features/lag/containers/group-containers";
 import { countFailedJobs } from "../../../../features/lag/job-rows";
+import type { ContainerNote } from "../../../../features/lag/programs/container-facts";
 import { isMemberless } from "../../../../features/lag/sample";
 import {
   type GroupLag,

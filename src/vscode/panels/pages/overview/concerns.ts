@@ -8,7 +8,9 @@ import { count, joinSentences, plural, type Text, text } from "../../../../core/
 import { healthAfter } from "../../../../features/health/failed";
 import type { Health } from "../../../../features/health/snapshot";
 import { LOOP_ADVICE } from "../../../../features/lag/advice";
+import { getLeadingNote } from "../../../../features/lag/containers/group-containers";
 import type { GroupLag } from "../../../../features/lag/snapshot";
+import { isExcused } from "../../../../features/lag/snapshot";
 import type { LockFinding } from "../../../../features/locks/recording/snapshot";
 import type { LockStatus } from "../../../../features/locks/snapshot";
 import { isProblem, type Severity } from "../../../../features/rules/level";
@@ -167,8 +169,9 @@ function describeGroup(
 }
 
 /** The buttons for the record at which a consumer keeps restarting. */
-function listRecordFixes({ sample, verdict, cause, excused }: GroupLag, connection: Connection): Description["fixes"] {
-  if (cause?.clearsRecord || excused) return [];
+function listRecordFixes(group: GroupLag, connection: Connection): Description["fixes"] {
+  const { sample, verdict, cause } = group;
+  if (cause?.clearsRecord || isExcused(group) || getLeadingNote(group)) return [];
   const { rejoins, topic, partition } = verdict;
   if (rejoins === undefined || topic === undefined || partition === undefined || sample.type === "share") return [];
   const { open, skip } = PARTITION_ACTIONS;

@@ -7,8 +7,8 @@ import { describeExit, hasCrashed } from "../../programs/container-words";
 import { listAssigned } from "../activity/activity-log";
 import { LIMITS } from "../facts";
 import type { JudgedGroup, JudgedPartition } from "../judged";
-import type { OwnStay } from "../programs/own-stays";
-import type { ContainerNote } from "./group-containers";
+import type { ContainerNote } from "./container-facts";
+import type { OwnStay } from "./own-stays";
 
 export interface GroupRuns {
   readonly group: JudgedGroup;
@@ -44,10 +44,13 @@ export function findCrashLoop(parts: GroupRuns): ContainerNote | undefined {
     if (!isDown && now - endOf(last) > quietMs) continue;
     if (!isDown && hasGotPast(parts, held, last)) continue;
     const position = locate(held);
+    const [loop, exit] = [describeLoop(last, position), text("{0}.", describeExit(last))];
+    const advice = chooseAdvice(last, position);
     return {
       kind: "crashLoop",
-      text: describeLoop(last, position),
-      advice: joinSentences(text("{0}.", describeExit(last)), chooseAdvice(last, position)),
+      text: loop,
+      advice: joinSentences(exit, advice),
+      cause: { id: "container-crash-loop", text: joinSentences(loop, exit), fix: addLogCommand(advice, last) },
       run: last,
       position,
     };
@@ -118,6 +121,9 @@ const describeLoop = ({ service }: ContainerRun, position: Position | undefined)
         count(position.offset),
       )
     : text("{0} keeps exiting.", service.name);
+
+export const addLogCommand = (advice: Text, { isRemoved, logCommand }: ContainerRun): Text =>
+  isRemoved ? advice : joinSentences(advice, text("Its log: {0}", logCommand));
 
 export function chooseAdvice({ exit }: ContainerRun, position?: Position): Text {
   if (exit?.reason === "memory" || exit?.reason === "likelyMemory")

@@ -10,15 +10,16 @@ import {
   listLatestRuns,
 } from "../../programs/container-words";
 import { LIMITS } from "../facts";
-import { listInvolved, type Wait } from "../programs/excuse-wait";
-import type { OwnStay } from "../programs/own-stays";
 import { type GroupLag, isStanding, STANDING } from "../snapshot";
+import type { ContainerNote, LockWait } from "./container-facts";
 import { listConsumers } from "./container-stays";
-import { chooseAdvice, findCrashLoop, type GroupRuns } from "./crash-loop";
-import type { ContainerNote, LockWait } from "./group-containers";
+import { addLogCommand, chooseAdvice, findCrashLoop, type GroupRuns } from "./crash-loop";
+import { listInvolved, type Wait } from "./excuse-wait";
+import type { OwnStay } from "./own-stays";
 
 export interface NoteParts extends GroupRuns {
-  readonly group: GroupRuns["group"] & GroupLag;
+  /** What the user has done, as far as that is known without the containers' exits. */
+  readonly ownAction: GroupLag["ownAction"];
   /** The waits that the group's verdict is about. */
   readonly waits: readonly Wait[];
   readonly members: ReadonlyMap<string, ContainerRun>;
@@ -43,9 +44,8 @@ const findLatest = (runs: readonly ContainerRun[]): ContainerRun | undefined =>
 const listRunsOf = (stays: readonly OwnStay[]): readonly ContainerRun[] =>
   stays.flatMap(({ program }) => program?.container ?? []);
 
-function findStop({ group, stays }: NoteParts): ContainerNote | undefined {
-  const run =
-    group.ownAction === "stop" ? findLatest(listRunsOf(stays).filter(({ wasStopped }) => wasStopped)) : undefined;
+function findStop({ ownAction, stays }: NoteParts): ContainerNote | undefined {
+  const run = ownAction === "stop" ? findLatest(listRunsOf(stays).filter(({ wasStopped }) => wasStopped)) : undefined;
   return run && { kind: "stop", text: text("{0}.", describeExit(run)), run };
 }
 
@@ -58,30 +58,42 @@ function findExit({ group, stays, runs, waits }: NoteParts): ContainerNote | und
   const deserted = group.facts.owners === "none" ? listLatestRuns(runs) : [];
   const run = findLatest([...listRunsOf([...lingering, ...involved]), ...deserted].filter(hasEndedByItself));
   if (!run || (!waits.length && !lingering.length && run.exit?.reason === "finished")) return undefined;
-  return { kind: "exit", text: text("{0}.", describeExit(run)), advice: chooseAdvice(run), run };
+  const [exit, advice] = [text("{0}.", describeExit(run)), chooseAdvice(run)];
+  const cause = { id: "container-exit", text: exit, fix: addLogCommand(advice, run) };
+  return { kind: "exit", text: exit, advice, cause, run };
 }
 
-function findLockWait({ group, members, lockWaits }: NoteParts): ContainerNote | undefined {
+function findLockWait({ ownAction, members, lockWaits }: NoteParts): ContainerNote | undefined {
   const own = new Set(members.values());
   const wait = lockWaits.find(({ waiter }) => own.has(waiter));
-  if (!wait || group.ownAction) return undefined;
-  return { kind: "lockWait", text: describeWait(wait), run: wait.holder ?? wait.waiter, wait };
+  if (!wait || ownAction) return undefined;
+  const run = wait.holder ?? wait.waiter;
+  const advice = text("Find out why the lock is not released.");
+  const cause = {
+    id: "container-lock-wait",
+    text: describeWait(wait, wait.lock.name),
+    // The lock's name is a key, which may be masked.
+    maskedText: describeWait(wait, text("a lock")),
+    fix: wait.holder ? addLogCommand(advice, run) : advice,
+    clearsRecord: true,
+  };
+  return { kind: "lockWait", text: cause.text, cause, run, wait };
 }
 
-function describeWait({ waiter, holder, lock }: LockWait): Text {
+function describeWait({ waiter, holder }: LockWait, lock: Text | string): Text {
   if (!holder)
     return text(
       "{0} waits for {1}. Its holder took it before the recording, or is in no container.",
       waiter.name,
-      lock.name,
+      lock,
     );
   return holder.to === undefined
-    ? text("{0} waits for {1}, which {2} holds.", waiter.name, lock.name, holder.name)
-    : text("{0} waits for {1}, which {2} did not release before it exited.", waiter.name, lock.name, holder.name);
+    ? text("{0} waits for {1}, which {2} holds.", waiter.name, lock, holder.name)
+    : text("{0} waits for {1}, which {2} did not release before it exited.", waiter.name, lock, holder.name);
 }
 
-function findOwner({ group, members }: NoteParts): ContainerNote | undefined {
-  if (group.ownAction || !(isStanding(group) || group.verdict.state === "FALLING_BEHIND")) return undefined;
+function findOwner({ group, ownAction, members }: NoteParts): ContainerNote | undefined {
+  if (ownAction || !(isStanding(group) || group.verdict.state === "FALLING_BEHIND")) return undefined;
   // A pause has its own sentence.
   const running = new Map([...members].filter(([, run]) => !findOpenPause(run)));
   const work = isStanding(group) ? (findPartitionOwner(group, running) ?? findPendingOwner(group, running)) : undefined;
@@ -114,16 +126,16 @@ function findPendingOwner({ sample }: GroupLag, members: Members): ContainerNote
 }
 
 /** A program may outlive its consumer, as one that also serves HTTP does. */
-function findAbsentee({ group, runs }: NoteParts): ContainerNote | undefined {
-  if (group.ownAction || group.verdict.state !== "STOPPED" || group.facts.owners !== "none") return undefined;
+function findAbsentee({ group, ownAction, runs }: NoteParts): ContainerNote | undefined {
+  if (ownAction || group.verdict.state !== "STOPPED" || group.facts.owners !== "none") return undefined;
   const run = runs.findLast((one) => one.to === undefined && !findOpenPause(one));
   return run && { kind: "owner", text: text("{0} is running, but is no member.", run.name), run };
 }
 
 /** A consumer that has never got as far as its group leaves no trace on the server. */
-function findStrangeExit({ group, runs, neighbors }: NoteParts): ContainerNote | undefined {
+function findStrangeExit({ group, ownAction, runs, neighbors }: NoteParts): ContainerNote | undefined {
   const { verdict, facts } = group;
-  if (runs.length || group.ownAction || !STANDING.includes(verdict.state)) return undefined;
+  if (runs.length || ownAction || !STANDING.includes(verdict.state)) return undefined;
   const run = findLatest(neighbors.filter((one) => hasCrashed(one) && !one.isRemoved));
   if (run?.to === undefined || facts.takenAt - run.to > LIMITS.judged) return undefined;
   const fact = describeTimedExit(run);
