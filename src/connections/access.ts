@@ -1,7 +1,8 @@
 import type { Connection } from "../core/contract/system";
 import { isTunneled } from "../systems/kit/connection/route-fields";
 import { type CredentialSources, Credentials } from "./credentials/credentials";
-import { ContainerRoute, type ContainerRouteHost } from "./dialer/containers/container-route";
+import { ContainerRoute } from "./dialer/containers/container-route";
+import type { ContainerRouteHost } from "./dialer/containers/locators";
 import { Dialer } from "./dialer/dialer";
 import type { RouteHost } from "./dialer/route";
 

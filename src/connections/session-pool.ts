@@ -27,11 +27,12 @@ import {
   type ServerEvent,
 } from "./connection-state";
 import { blamePasswordCommand } from "./credentials/blame-command";
-import type { ContainerRoute, ContainerRouteHost } from "./dialer/containers/container-route";
+import type { ContainerRoute } from "./dialer/containers/container-route";
+import type { ContainerRouteHost } from "./dialer/containers/locators";
 import type { RouteHost } from "./dialer/route";
 import { KnownIds } from "./known-ids";
 import { findOutage, isWorthRetrying, type OutageHost } from "./outage";
-import { listPausedContainers, mayBePaused, toPausedState } from "./paused-outage";
+import { findPausedContainers, mayBePaused, toPausedState } from "./paused-outage";
 import { type Dropped, explainDropped } from "./profile";
 
 /** What the pool needs from its surroundings: settings, secrets and a log. */
@@ -462,10 +463,11 @@ export class SessionPool {
   private async updatePause(entry: Entry, route: ContainerRoute, scope: Scope, failure: Failure): Promise<void> {
     const { state, connection, closing } = entry;
     const servers = requireSystem(entry).servers?.(connection.values) ?? [];
-    const paused = await listPausedContainers(servers, route, closing.signal);
-    if (entry.state !== state || closing.signal.aborted || same(paused, getPausedContainers(state) ?? [])) return;
+    const paused = await findPausedContainers(servers, route, closing.signal);
+    if (entry.state !== state || closing.signal.aborted || same(paused?.names ?? [], getPausedContainers(state) ?? []))
+      return;
     entry.wasAway = true;
-    if (paused.length) this.setState(entry, toPausedState(paused, failure));
+    if (paused) this.setState(entry, toPausedState(paused, failure));
     else this.setFailure(entry, scope, failure);
   }
 

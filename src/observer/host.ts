@@ -1,6 +1,6 @@
 import type { Question } from "../connections/consent";
 import type { RelayPrompt } from "../connections/containers/relay-consent";
-import type { ContainerRouteHost } from "../connections/dialer/containers/container-route";
+import type { ContainerRouteHost } from "../connections/dialer/containers/locators";
 import type { RouteHost } from "../connections/dialer/route";
 import type { OutageHost } from "../connections/outage";
 import type { Environment, Source } from "../connections/profile";

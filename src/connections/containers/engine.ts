@@ -14,7 +14,7 @@ import {
   parseDetails,
   parseStatus,
 } from "./container";
-import { ENGINE, EngineClient, engineFailure } from "./engine-client";
+import { ENGINE, EngineClient, type EngineMaker, engineFailure } from "./engine-client";
 import { listEngineAddresses, readOwnContainerIds } from "./find-engine";
 
 export interface EngineHost {
@@ -55,6 +55,11 @@ export class ContainerEngine {
   private ownIds?: readonly string[];
 
   constructor(private readonly host: EngineHost) {}
+
+  /** The maker of the engine that gave the last list. */
+  get maker(): EngineMaker {
+    return this.client?.maker ?? "Docker";
+  }
 
   get isEnabled(): boolean {
     return this.host.isEnabled();

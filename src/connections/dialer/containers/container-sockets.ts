@@ -55,7 +55,7 @@ export class ContainerSockets {
     const now = await this.containers.engine.refresh(container, signal);
     if (!now || !isUp(now) || listBindings(now) !== listBindings(container)) throw containerChanged(container);
     // The kernel accepts connections for a paused server, which would then be silent until the deadline.
-    if (now.state === "paused") throw containerPaused(container);
+    if (now.state === "paused") throw containerPaused(container, this.containers.engine.maker);
   }
 
   /** Resolves with undefined if this machine cannot reach the container's address. */
@@ -79,7 +79,7 @@ export class ContainerSockets {
 
   private async openRelay(target: ContainerTarget, all: readonly Container[], signal: AbortSignal): Promise<Socket> {
     const { container, port } = target;
-    if (container.state === "paused") throw containerPaused(container);
+    if (container.state === "paused") throw containerPaused(container, this.containers.engine.maker);
     if (!(await this.awaitConsent(container, signal)))
       throw relayNotAllowed(container, port, await proposePortsLine(port, all));
     const neighbors = all.filter(

@@ -1,12 +1,14 @@
 // Says why no container of a stack runs under a name, and what runs instead.
+
 import { access } from "node:fs/promises";
 import { basename } from "node:path";
 import { shown } from "../../../core/bytes";
 import { Failure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
+import { formatUpCommand } from "../../containers/command-lines";
 import { type Container, isUp } from "../../containers/container";
+import type { EngineMaker } from "../../containers/engine-client";
 import {
-  isFoundByCompose,
   isRunning,
   listStackProjects,
   readDefinedNames,
@@ -27,6 +29,7 @@ export async function explainAbsence(
   stack: StackName,
   project: StackProject | undefined,
   all: readonly Container[],
+  maker: EngineMaker,
 ): Promise<Failure> {
   const isMissing = await access(stack.file).then(
     () => false,
@@ -37,7 +40,7 @@ export async function explainAbsence(
   const alternatives =
     project && isRunning(project) ? await findOtherServices(host, project) : await findOtherProjects(stack, all);
   if (alternatives) return new Failure({ code: "refused", what: { ...what, hasAlternatives: true }, ...alternatives });
-  return new Failure({ code: "refused", what, fix: text("Start it with “{0}”.", formatUpCommand(stack)) });
+  return new Failure({ code: "refused", what, fix: text("Start it with “{0}”.", formatUpCommand(maker, stack)) });
 }
 
 async function findOtherProjects(stack: StackName, all: readonly Container[]): Promise<Alternatives | undefined> {
@@ -69,11 +72,4 @@ async function findOtherServices(host: string, { containers }: StackProject): Pr
     why: text("These services are running: {0}.", shown([...services].join(", "))),
     fix: text("Check the host in the connection's address."),
   };
-}
-
-/** The command is for the file's folder, unless it needs `-f`, whose full path works anywhere. */
-function formatUpCommand({ file, project }: StackName): string {
-  const path = /[\s'&;()]/.test(file) ? `"${file}"` : file;
-  const options = [...(isFoundByCompose(file) ? [] : ["-f", path]), ...(project ? ["-p", project] : [])];
-  return shown(["docker compose", ...options, "up"].join(" "));
 }

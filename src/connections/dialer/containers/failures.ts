@@ -3,7 +3,9 @@ import { withRemedy } from "../../../core/container-remedy";
 import { Failure } from "../../../core/failure";
 import { advise, type Text, text, verbatim } from "../../../core/text";
 import { serverWords } from "../../../systems/kit/network-failure";
+import { formatUnpauseCommand } from "../../containers/command-lines";
 import { type Container, findGroup } from "../../containers/container";
+import type { EngineMaker } from "../../containers/engine-client";
 import { formatStackName } from "../../containers/own-stack";
 import { identifyRelayScope } from "../../containers/relay-consent";
 import { classifyNetworkError } from "../route-failures";
@@ -77,11 +79,11 @@ export const engineTurnedOff = (address: string): Failure =>
 export const containerChanged = ({ name }: Container): Failure =>
   new Failure({ code: "closed", what: text("The container {0} has just stopped.", shown(name)) });
 
-export const containerPaused = ({ name }: Container): Failure =>
+export const containerPaused = ({ name }: Container, maker: EngineMaker): Failure =>
   new Failure({
     code: "unreachable",
     what: text("The container {0} is paused.", shown(name)),
-    fix: text("Continue it with “docker unpause”."),
+    fix: text("Continue with “{0}”.", formatUnpauseCommand(maker, [name])),
   });
 
 export const refusedInContainer = ({ name }: Container, port: number, reason: string): Failure =>

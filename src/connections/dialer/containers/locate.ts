@@ -1,7 +1,9 @@
 // Decides which container an address of a connection means. It opens no socket to a server.
+
 import { formatHostPort, type HostPort, isLoopback } from "../../../systems/kit/fields";
 import { isInNetwork, isIpAddress } from "../../../systems/kit/own-networks";
 import { type Container, type ContainerPort, findSharedAddress, isSameGroup, isUp } from "../../containers/container";
+import type { EngineMaker } from "../../containers/engine-client";
 import {
   chooseLikelyProject,
   chooseNamedProject,
@@ -145,6 +147,7 @@ export async function locateInStack(
   stack: StackName,
   containers: readonly Container[],
   furtherNames: FurtherNames,
+  maker: EngineMaker,
 ): Promise<ContainerTarget | undefined> {
   const project = chooseNamedProject(stack, await listStackProjects(stack, containers));
   const own = project?.containers ?? [];
@@ -154,7 +157,7 @@ export async function locateInStack(
   const container = await findNamed(address.host, eligible, furtherNames);
   if (container && isUp(container)) return toTarget(container, address.port);
   if (!container && address.host.includes(".")) return undefined;
-  throw await explainAbsence(address.host, stack, project, containers);
+  throw await explainAbsence(address.host, stack, project, containers, maker);
 }
 
 /**

@@ -149,7 +149,7 @@ describe("locating an address", () => {
 
   describe("in a stack", () => {
     const locate = (host: string, specs: readonly ContainerSpec[], port = 6379, stack: StackName = getStack()) =>
-      describeResult(locateInStack({ host, port }, stack, toContainers(...specs), listAliases(specs)));
+      describeResult(locateInStack({ host, port }, stack, toContainers(...specs), listAliases(specs), "Docker"));
     const NOT_RUNNING = "No container of compose.yaml is running under the name redis.";
 
     it("gives the service at its random port, and not that of another project", async () => {
@@ -173,7 +173,7 @@ describe("locating an address", () => {
 
     /** The whole message of the failure. */
     const explain = (host: string, specs: readonly ContainerSpec[], stack: StackName = getStack()) =>
-      locateInStack({ host, port: 6379 }, stack, toContainers(...specs), listAliases(specs)).then(
+      locateInStack({ host, port: 6379 }, stack, toContainers(...specs), listAliases(specs), "Docker").then(
         (target) => assert.fail(target && formatTarget(target)),
         (error: Error) => error.message.replace(/^No container of \S+ is running under the name \w+\. /, ""),
       );

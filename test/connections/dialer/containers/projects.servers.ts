@@ -48,7 +48,7 @@ describe("a connection among several projects and replicas", () => {
     await start(shop, ["-f", "compose.test.yaml"], "shop-test-redis-1");
     assert.deepEqual([await read("redis"), await read("test/redis")], ["shop-redis-1", "shop-test-redis-1"]);
     await shop.compose("-f", "compose.test.yaml", "down");
-    await waitForFailure("test/redis", /No container .* “docker compose -f \S+compose\.test\.yaml up”/);
+    await waitForFailure("test/redis", /No container .* “podman compose -f \S+compose\.test\.yaml up”/);
     await waitForFailure("typo/redis", /nope\.yaml does not exist/);
 
     await start(shop, ["-p", "ci"], "ci-redis-1");
