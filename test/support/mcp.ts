@@ -61,7 +61,9 @@ export type McpSession = Awaited<ReturnType<typeof startMcp>>;
 export async function startMcp(profiles: readonly object[], options?: ClientOptions) {
   const { args, remove } = prepareServer(profiles);
   const client = new Client({ name: "test", version: "1" }, options);
-  await client.connect(new StdioClientTransport({ command: process.execPath, args }));
+  // The client passes on only a few variables, and the program must use the engine of the tests.
+  const env = { DOCKER_HOST: process.env.DOCKER_HOST ?? "" };
+  await client.connect(new StdioClientTransport({ command: process.execPath, args, env }));
   let calls = 0;
   async function call(name: string, input: Record<string, unknown> = {}): Promise<string> {
     calls++;

@@ -23,7 +23,11 @@ export function formatSections(sections: readonly Section[]): string {
 }
 
 /** Takes a sample, and returns a group's row, its details, and what the sidebar counts of it. */
-export async function readGroupPage({ observer, at }: ProjectWindow, connection: string, id: string) {
+export async function readGroupPage(
+  { observer, at }: Pick<ProjectWindow, "observer" | "at">,
+  connection: string,
+  id: string,
+) {
   const { lag } = await observer.monitors();
   const snapshot = await lag.readOnce(at(connection), [id], NEVER);
   const group = snapshot.groups[0] ?? assert.fail(`There is no group ${id}.`);
