@@ -1,5 +1,5 @@
 import { shown } from "../../../core/bytes";
-import type { LagKind } from "../../../core/contract/lag";
+import type { LagKind, PartitionSample } from "../../../core/contract/lag";
 import { clockTime, count, duration, joinSentences, plural, type Text, text } from "../../../core/text";
 import {
   type Facts,
@@ -364,6 +364,26 @@ function findLongestWait(partitions: readonly { readonly facts: Facts }[]): Fact
   return longest;
 }
 
+/**
+ * Whether a running Kafka group has only empty partitions, and has got past no record. Its lag of 0 says nothing: a
+ * misspelled topic is created for it, and Java's client even commits the offset 0 there.
+ */
+function hasNeverRead({ sample: { kind, type, phase, query, partitions }, leftTopics }: GroupFacts): boolean {
+  const isUnused = ({ topic, committed, logStart, end, problem }: PartitionSample) =>
+    !problem &&
+    !leftTopics.has(topic) &&
+    end !== undefined &&
+    (committed === undefined ? end === logStart : !committed && !end);
+  return (
+    kind === "group" &&
+    type !== "share" &&
+    phase === "stable" &&
+    !query &&
+    partitions.length > 0 &&
+    partitions.every(isUnused)
+  );
+}
+
 /** The verdict on a group as a whole, if it does not depend on a partition; otherwise undefined. */
 export function groupVerdict(group: GroupFacts, partitions: readonly { readonly facts: Facts }[]): Verdict | undefined {
   const { sample, takenAt, phaseSince, leftTopics } = group;
@@ -410,6 +430,10 @@ export function groupVerdict(group: GroupFacts, partitions: readonly { readonly 
       text("{0} has had no commit for {1}.", name, formatWait(held)),
     );
     return verdict("REBALANCING", rule, sentences, { ...more, waitedMs: waited(held) });
+  }
+  if (hasNeverRead(group)) {
+    const summary = text("The group has never committed a record, and none is waiting. Check the name of its topic.");
+    return verdict("NO_COMMIT", NO_COMMIT_RULE, summary);
   }
   if (sample.partitions.some(({ topic }) => !leftTopics.has(topic))) return undefined;
   return verdict(

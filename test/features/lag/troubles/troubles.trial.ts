@@ -58,7 +58,7 @@ const EXPECTED: Readonly<Record<string, RegExp>> = {
   separate_groups: HEALTHY,
   burst: /^FALLING_BEHIND burst /,
   drained_burst: HEALTHY,
-  misspelled_topic: /^OK unwritten-topic .*may mean misspelled-topic/,
+  misspelled_topic: /^NO_COMMIT unwritten-topic .*may mean misspelled-topic/,
   quiet_topic: HEALTHY,
   blocked_rebalance: /^STALLED rebalance-waits .*waits for first#/,
   "blocked_rebalance.consumer": /^STALLED rebalance-waits .*waits for first#/,
