@@ -29,7 +29,7 @@ import {
   LUA_FILE_ITEM,
 } from "./manifest/console";
 import { IN_DRAFT, IN_OTHER_DRAFT, IN_RECORD_DRAFT, IN_RECORDS_FILE } from "./manifest/drafts";
-import { type Entry, ID, item, rowOfSystem, SINGLE_TREE, viewId } from "./manifest/entry";
+import { type Entry, ID, IN_TREE, item, rowOfSystem, toKeyPrefix } from "./manifest/entry";
 import {
   FEATURE_COMMANDS,
   FEATURE_ROW_COMMANDS,
@@ -44,7 +44,7 @@ import {
   SHORTCUTS,
 } from "./manifest/features";
 import { keybindings, TREE_KEYS } from "./manifest/keybindings";
-import { IN_TREE, rowActionItems } from "./manifest/rows";
+import { rowActionItems } from "./manifest/rows";
 import { SCHEMA_CATEGORY, SCHEMA_COMMANDS, SCHEMA_FILE_ITEMS, SCHEMA_PALETTE_ITEMS } from "./manifest/schemas";
 import { submenus, withSubmenus } from "./manifest/submenus";
 import { views, walkthrough } from "./manifest/views";
@@ -64,9 +64,6 @@ const COMMANDS: Readonly<Record<string, string | undefined>> = {
   setPassword: "key",
   lookOnLocalhost: "search",
   openProfilesSetting: "settings-gear",
-  showView: undefined,
-  toggleSingleTree: "list-tree",
-  restoreViews: "screen-normal",
   refresh: undefined,
   clearFilter: undefined,
   refreshAll: "refresh",
@@ -162,14 +159,9 @@ const ROW_COMMANDS: Readonly<Record<string, string | undefined>> = {
 };
 
 /** Commands that are too rare for the palette, or that its “Refresh” stands for. Menus and buttons have them. */
-const MENU_ONLY = ["showView", "toggleSingleTree", "showSent", "restoreViews", "refreshAll", "refreshDocument"];
+const MENU_ONLY = ["showSent", "refreshAll", "refreshDocument"];
 
-const TITLE_COMMANDS: Readonly<Record<string, string>> = {
-  refresh: "refresh",
-  filter: "filter",
-  clearFilter: "clear-all",
-  maximize: "screen-full",
-};
+const FILTER_COMMANDS: Readonly<Record<string, string>> = { filter: "filter", clearFilter: "clear-all" };
 
 const editKey = (system: System, edit: Edit): string => `edit.${system.id}.${edit.id}`;
 
@@ -201,7 +193,7 @@ function command(id: string, icon: string | undefined, title = `%command.${id}%`
 /** The palette sorts by category and title: what belongs to a system is found under its name. */
 function commands(): Entry[] {
   const perSystem = systems.flatMap((system) => [
-    ...Object.entries(TITLE_COMMANDS).map(([id, icon]) =>
+    ...Object.entries(FILTER_COMMANDS).map(([id, icon]) =>
       command(`${system.id}.${id}`, icon, id === "filter" ? `%${filterKey(system)}%` : `%command.${id}%`),
     ),
     ...listToggleCommands(system).map((id) => command(id, undefined, undefined, system.title)),
@@ -233,12 +225,8 @@ const listToggleCommands = ({ id, settings = [] }: System): string[] =>
 
 function menus(): Record<string, Entry[]> {
   const row = (pattern: string) => `${IN_TREE} && viewItem =~ /${pattern}/`;
-  const inProfiles = `view =~ /^${ID}\\.(profilesView|tree)$/`;
-  const inFirstView = `view =~ /^${ID}\\.(welcomeView|profilesView|tree)$/`;
-  const inSingleTree = `view == ${SINGLE_TREE.id}`;
-  const profileRow = `${inProfiles} && viewItem =~ /^profile /`;
-  const savedProfileRow = `${inProfiles} && viewItem =~ /^profile (?!running)/`;
-  const profileConnection = `${inProfiles} && viewItem =~ /^profileConnection/`;
+  const profileRow = row("^profile ");
+  const savedProfileRow = row("^profile (?!running)");
   const document = "resourceScheme == cluster";
   const hasBytes = `resourceScheme =~ /^cluster-(hex|decoded)$/ || (${document} && ${ID}.hasBytes)`;
   const asTable = `activeCustomEditorId =~ /^${ID}\\./`;
@@ -259,7 +247,6 @@ function menus(): Record<string, Entry[]> {
     "resourceFilename =~ /^[^.]+$|\\.(csv|tsv|psv|tab|txt|dat|json|jsonl|ndjson|seq|gz|zst|bz2|lz4|snappy|deflate)$/i";
   const localTable = `resourceScheme =~ /^(file|vscode-remote)$/ && ${textTable}`;
   const tabular = `(${document} && ${ID}.hasBytes) || (${localTable} && !activeCustomEditorId)`;
-  const canMaximize = `${ID}.hasSeveralSystems && !${ID}.maximized`;
   const inCode = `${ID}.hasConnections && !(resourceScheme =~ /^cluster/)`;
   return {
     commandPalette: [
@@ -301,38 +288,18 @@ function menus(): Record<string, Entry[]> {
     ],
     "view/title": [
       // Without a profile, the welcome view has the ways to add one.
-      item("addProfile", `view == ${ID}.profilesView`, "navigation@1"),
-      item("lookOnLocalhost", `view == ${ID}.profilesView`, "navigation@2"),
-      item("addConnection", `${inSingleTree} && ${ID}.hasProfiles`, "navigation@1"),
-      item("addConnection", `${inFirstView} && view != ${SINGLE_TREE.id}`, "0_add@1"),
-      item("addProfile", inSingleTree, "0_add@1"),
-      item("lookOnLocalhost", inSingleTree, "0_add@4"),
-      item("importConnections", inFirstView, "0_add@2"),
-      item("findProjectServers", inFirstView, "0_add@3"),
+      item("addConnection", `${IN_TREE} && ${ID}.hasProfiles`, "navigation@1"),
+      item("addProfile", IN_TREE, "0_add@1"),
+      item("lookOnLocalhost", IN_TREE, "0_add@4"),
+      item("importConnections", IN_TREE, "0_add@2"),
+      item("findProjectServers", IN_TREE, "0_add@3"),
       item("dismissOffer", `view == ${ID}.offerView`, "navigation@1"),
-      item("restoreViews", `view =~ /^${ID}\\./ && view != ${SINGLE_TREE.id} && ${ID}.maximized`, "navigation@4"),
-      item("refreshAll", `${inSingleTree} && ${ID}.hasProfiles`, "navigation@3"),
-      item("showView", `${inFirstView} && view != ${SINGLE_TREE.id}`, "0_view@1"),
-      item("toggleSingleTree", inFirstView, "navigation@5"),
-      item("openProfilesSetting", inFirstView, "1_settings@1"),
-      item("goToAddress", inFirstView, "2_go@1"),
-      item("showLog", inFirstView, "3_log@1"),
-      item("openManual", inFirstView, "3_log@2"),
-      item("reportProblem", inFirstView, "3_log@3"),
-      ...systems.flatMap((system) => [
-        ...(findFilterBox(system)
-          ? []
-          : [item(`${system.id}.filter`, `view == ${viewId(system)} && !${viewId(system)}.filtered`, "navigation@1")]),
-        item(`${system.id}.clearFilter`, `view == ${viewId(system)} && ${viewId(system)}.filtered`, "navigation@1"),
-        item(`${system.id}.refresh`, `view == ${viewId(system)}`, "navigation@3"),
-        item(`${system.id}.maximize`, `view == ${viewId(system)} && ${canMaximize}`, "navigation@4"),
-        ...system.goTo.map((way, index) =>
-          item(`${system.id}.${way.id}`, `view == ${viewId(system)}`, index === 0 ? "navigation@2" : `2_go@${index}`),
-        ),
-      ]),
-      ...systems.flatMap((system) =>
-        listToggleCommands(system).map((id, index) => item(id, `view == ${viewId(system)}`, `4_show@${index + 1}`)),
-      ),
+      item("refreshAll", `${IN_TREE} && ${ID}.hasProfiles`, "navigation@3"),
+      item("openProfilesSetting", IN_TREE, "1_settings@1"),
+      item("goToAddress", IN_TREE, "2_go@1"),
+      item("showLog", IN_TREE, "3_log@1"),
+      item("openManual", IN_TREE, "3_log@2"),
+      item("reportProblem", IN_TREE, "3_log@3"),
       ...featureTitleItems(),
     ],
     "view/item/context": [
@@ -342,16 +309,9 @@ function menus(): Record<string, Entry[]> {
       item("allowAgents", savedProfileRow, "1_profile@3"),
       item("allowEditing", `${savedProfileRow} && ${IS_READ_ONLY}`, "1_profile@3"),
       item("removeProfile", profileRow, "9_remove@1"),
-      item("testConnection", profileConnection, "inline@1"),
-      item("testConnection", profileConnection, "1_connection@1"),
-      item("connect", `${inProfiles} && viewItem =~ /^profileConnection (closed|failed)/`, "1_connection@2"),
-      item("disconnect", `${inProfiles} && viewItem =~ /^profileConnection connected/`, "1_connection@3"),
-      item("setPassword", profileConnection, "2_secret@1"),
-      item("showSent", profileConnection, "1_connection@4"),
-      item("editProfile", profileConnection, "3_edit@1"),
       ...rowActionItems(),
-      item("removeFavorite", `view == ${ID}.favoritesView`, "inline@1"),
-      item("removeFavorite", `view == ${ID}.favoritesView`, "9_remove@1"),
+      item("removeFavorite", row("^favorite"), "inline@1"),
+      item("removeFavorite", row("^favorite"), "9_remove@1"),
       item("refreshNode", row("^(node .*expandable|connection)"), "inline@9"),
       item("refreshNode", row("^(node .*expandable|connection)"), "4_refresh@1"),
       item("testConnection", row("^connection\\.failed"), "inline@1"),
@@ -367,14 +327,13 @@ function menus(): Record<string, Entry[]> {
           item(`${system.id}.${way.id}`, `${rowOfSystem(system)} && viewItem =~ /^connection/`, `1_go@${index}`),
         ),
       ),
-      // The single tree has no title bar for each system.
       ...systems.flatMap((system) => {
-        const connection = `${inSingleTree} && viewItem =~ /^connection.* system:${system.id}$/`;
+        const connection = `${IN_TREE} && viewItem =~ /^connection.* system:${system.id}$/`;
         return [
           item(`${system.id}.${findFilterBox(system) ?? "filter"}`, connection, "inline@3"),
-          item(`${system.id}.clearFilter`, `${connection} && ${viewId(system)}.filtered`, "inline@4"),
+          item(`${system.id}.clearFilter`, `${connection} && ${toKeyPrefix(system)}.filtered`, "inline@4"),
           ...(findFilterBox(system) ? [] : [item(`${system.id}.filter`, connection, "4_show@0")]),
-          item(`${system.id}.clearFilter`, `${connection} && ${viewId(system)}.filtered`, "4_show@1"),
+          item(`${system.id}.clearFilter`, `${connection} && ${toKeyPrefix(system)}.filtered`, "4_show@1"),
           ...listToggleCommands(system).map((id, index) => item(id, connection, `4_show@${index + 2}`)),
         ];
       }),
@@ -383,7 +342,7 @@ function menus(): Record<string, Entry[]> {
       ),
       ...featureRowItems(),
       ...featureProfileItems(profileRow),
-      item("markNow", `view =~ /^${ID}\\./ && viewItem =~ /^profile/`, "1_panel@9"),
+      item("markNow", profileRow, "1_panel@9"),
       item("pause", row("^note partial.scanning"), "inline@1"),
       item("resume", row("^note partial.resume"), "inline@1"),
       item("testConnection", row("^note failure"), "inline@1"),
@@ -430,7 +389,7 @@ function menus(): Record<string, Entry[]> {
 /** The commands of a system are in the palette only while it is in use. */
 function systemPaletteItems(system: System): Entry[] {
   const prefix = `${ID}.${system.id}.`;
-  const inUse = `${viewId(system)}.shown`;
+  const inUse = `${toKeyPrefix(system)}.shown`;
   return commands().flatMap((entry) => {
     const command = String(entry.command);
     if (!command.startsWith(prefix)) return [];
@@ -439,13 +398,13 @@ function systemPaletteItems(system: System): Entry[] {
     if (inEditor) return { command, when: inEditor };
     const edit = system.edits?.find((candidate) => candidate.id === id);
     if (edit?.isMenuOnly) return { command, when: "false" };
-    if (id in TITLE_COMMANDS && (id !== "filter" || findFilterBox(system))) return { command, when: "false" };
+    if (id in FILTER_COMMANDS && (id !== "filter" || findFilterBox(system))) return { command, when: "false" };
     // It needs selected rows.
     if (id === "saveToFile") return { command, when: "false" };
     const fixedRows = system.menus?.fixedRows ?? {};
     const list =
       fixedRows[id] ?? Object.values(fixedRows).find(({ childKind }) => childKind && edit?.on.includes(childKind));
-    if (list?.needs) return { command, when: `${viewId(system)}.has.${list.segment}` };
+    if (list?.needs) return { command, when: `${toKeyPrefix(system)}.has.${list.segment}` };
     // Edits are also listed while every profile is read-only: the command then offers to allow editing.
     return { command, when: inUse };
   });

@@ -14,13 +14,12 @@ import { decodeCommands } from "./vscode/commands/decode-commands";
 import { documentCommands } from "./vscode/commands/document-commands";
 import { editCommands, FileDrop } from "./vscode/commands/edit-commands";
 import { registerFocusCommands } from "./vscode/commands/focus-commands";
-import { redirectHiddenViews } from "./vscode/commands/hidden-views";
 import { keyCommands } from "./vscode/commands/key-commands";
 import { openManual } from "./vscode/commands/open-manual";
 import { profileCommands } from "./vscode/commands/profile-commands";
 import { troubleCommands } from "./vscode/commands/show-trouble";
 import { undoCommands } from "./vscode/commands/undo-commands";
-import { rowCommands, setProfileContexts, titleCommands } from "./vscode/commands/view-commands";
+import { filterCommands, rowCommands, setProfileContexts } from "./vscode/commands/view-commands";
 import { registerConsole } from "./vscode/console/console-loader";
 import { DataEditor } from "./vscode/data/data-editor";
 import { DraftLoader } from "./vscode/drafts/draft-loader";
@@ -33,7 +32,6 @@ import { UndoCopies } from "./vscode/edits/undo-copies";
 import { createExports } from "./vscode/extension-api";
 import { favoriteCommands } from "./vscode/favorites/favorite-commands";
 import { Favorites } from "./vscode/favorites/favorites";
-import { FavoritesView } from "./vscode/favorites/favorites-view";
 import { codeLinkCommands, registerNameHover } from "./vscode/links/code-links";
 import { linkCommands, registerLinks } from "./vscode/links/links";
 import { ClusterUriHandler } from "./vscode/links/uri-handler";
@@ -50,11 +48,8 @@ import { LIVE_TREES, SECTION } from "./vscode/settings";
 import { OfferLoader } from "./vscode/setup/project/offer-loader";
 import { transferCommands } from "./vscode/transfer/transfer-commands";
 import { registerBadges } from "./vscode/tree/badge-decorations";
-import { ClusterView, viewAt } from "./vscode/tree/cluster-view";
-import { ProfilesView } from "./vscode/tree/profiles-view";
 import { addressOfRow, type Row } from "./vscode/tree/rows";
-import { SingleTree } from "./vscode/tree/single-tree";
-import { TroubleRows } from "./vscode/tree/trouble-rows";
+import { Sidebar } from "./vscode/tree/sidebar";
 import { watchUncaughtErrors } from "./vscode/uncaught-errors";
 
 let closeSessions: () => Promise<void> = async () => {};
@@ -78,11 +73,10 @@ function start(context: ExtensionContext): ClusterObserverApi {
   closeSessions = () => observer.dispose();
 
   const reveal = async (address: Address) => {
-    await viewAt(views, address, observer)?.reveal(address, new AbortController().signal);
+    await sidebar.reveal(address, new AbortController().signal);
   };
   const showAddress = async (address: Address) => {
-    const view = viewAt(views, address, observer);
-    if (view) await show(view, address);
+    await show(sidebar, address);
   };
   const reports = new Reports();
   const runningEdits = new RunningEdits(context.workspaceState, log);
@@ -94,7 +88,7 @@ function start(context: ExtensionContext): ClusterObserverApi {
     runningEdits,
     undoCopies,
     new PlanQuestions(services, reports, skippedQuestions),
-    (address) => viewAt(views, address, observer),
+    () => sidebar,
     (...draft) => drafts.open(...draft),
     {
       showPeek: async (queue): Promise<void> => (await features.load()).queues.showMessages(queue),
@@ -104,26 +98,18 @@ function start(context: ExtensionContext): ClusterObserverApi {
   const drafts: DraftLoader = new DraftLoader(context, services, editor);
   const host: FeatureHost = { extension: context, services, reports, reveal, editor };
   const features: FeatureLoader = new FeatureLoader(host);
-  const changes = new ChangesLoader(host, reports, (places) => {
-    for (const view of views) view.tree.update(places);
-  });
+  const changes = new ChangesLoader(host, reports, (places) => sidebar.tree.update(places));
   const search = async (address: Address, wanted: string) => (await features.load()).search.open(address, wanted);
   const openAddress = async (address: Address) => {
-    const view = viewAt(views, address, observer);
-    const row = view && (await show(view, address));
-    const opens = row?.type === "node" && row.node.opens;
+    const row = await show(sidebar, address);
+    const opens = row.type === "node" && row.node.opens;
     if (opens === "search" || opens === "keys") (await features.load()).search.open(address);
   };
   const dropped = (edit: Edit, row: Row, answers: Answers) => editor.run(edit, [addressOfRow(row)], answers);
-  const views = systems.map((system) => {
-    const drop = system.edits?.some((edit) => edit.drop) && new FileDrop(system, dropped, log);
-    return new ClusterView(system, services, features.getOverlays(system), context.workspaceState, drop || undefined);
-  });
-  const trouble = new TroubleRows(services, views, () => features.load());
-  const profilesView = new ProfilesView(services, views, trouble);
-  const singleTree = new SingleTree(views, services, trouble);
-  const offer = new OfferLoader(services, [...profilesView.panes, singleTree.pane]);
   const favorites = new Favorites(context.globalState);
+  const drop = new FileDrop(dropped, log);
+  const sidebar: Sidebar = new Sidebar(services, { features, favorites, state: context.workspaceState, drop });
+  const offer = new OfferLoader(services, sidebar.view);
   const sent = new SentView(observer);
   context.subscriptions.push(
     log,
@@ -134,21 +120,16 @@ function start(context: ExtensionContext): ClusterObserverApi {
     runningEdits,
     ...undoCopies.start(),
     ...drafts.start(),
-    ...views,
+    sidebar,
     registerBadges(services.badges),
     ...features.start(),
     ...changes.start(),
     ...registerRuns({ extension: context, services, changes }),
-    profilesView,
-    ...registerFocusCommands(views, profilesView, services),
+    ...registerFocusCommands(sidebar, services),
     new AgentAccess(context, services),
-    singleTree,
     announceNewClusters(observer),
-    redirectHiddenViews(views, services),
     offer,
-    trouble,
     favorites,
-    new FavoritesView(favorites, profiles),
     ...registerDocuments(services, editor, reports),
     ...registerLinks(),
     ...registerConsole(context, services, editor),
@@ -157,42 +138,42 @@ function start(context: ExtensionContext): ClusterObserverApi {
     window.registerUriHandler(new ClusterUriHandler(services, showAddress, search)),
     new DataEditor(services, context.extensionUri).register(),
     ...register(services, {
-      ...profileCommands(views, services, sent, offer),
+      ...profileCommands(sidebar, services, sent, offer),
       copyMcpConfiguration: async () => (await import("./vscode/agents/copy-configuration")).copyConfiguration(context),
       reportProblem: async () => (await import("./vscode/commands/report-problem")).reportProblem(services, reports),
       openManual: () => openManual(context.extensionUri),
-      ...rowCommands(views, services),
+      ...rowCommands(sidebar, services),
       ...troubleCommands(services, features),
-      ...documentCommands(views, services, reports),
+      ...documentCommands(sidebar, services, reports),
       ...decodeCommands(services),
       ...favoriteCommands({ services, favorites, features, reveal }),
-      ...goToCommands(views, services, context.workspaceState),
+      ...goToCommands(sidebar, services, context.workspaceState),
       ...linkCommands(services, showAddress),
       ...codeLinkCommands(services, openAddress),
-      ...editCommands(views, services, editor),
+      ...editCommands(sidebar, services, editor),
       ...undoCommands(host, undoCopies, changes),
-      ...transferCommands(views, { services, editor }),
+      ...transferCommands(sidebar, { services, editor }),
       ...schemaCommands({ services, editor, reports }),
-      ...keyCommands(views, editor),
+      ...keyCommands(sidebar, editor),
       ...drafts.commands(),
       askBeforeSending: () => skippedQuestions.clear(),
-      ...Object.assign({}, ...views.map((view) => titleCommands(view, services))),
+      ...Object.assign({}, ...systems.map((system) => filterCommands(sidebar, system))),
     }),
     { dispose: profiles.onDidChangeRules(() => documents.refreshAll()) },
     schemas.onDidChange(() => {
       documents.refreshAll();
-      for (const view of views) view.tree.reload();
+      sidebar.tree.reload();
     }),
     {
       dispose: consent.onDidAllow(() => {
         // The others would ask once more for what was just refused.
         const allowed = observer.connections().filter((one) => one.foreign && consent.isAllowed(one));
-        for (const view of views) view.tree.reloadAt(allowed.map(connectionAddress));
+        sidebar.tree.reloadAt(allowed.map(connectionAddress));
       }),
     },
     workspace.onDidChangeConfiguration((event) => {
-      if (event.affectsConfiguration(`${SECTION}.${LIVE_TREES}`)) for (const view of views) view.tree.reportExpanded();
-      for (const view of views) if (event.affectsConfiguration(`${SECTION}.${view.system.id}`)) view.tree.reload();
+      if (event.affectsConfiguration(`${SECTION}.${LIVE_TREES}`)) sidebar.tree.reportExpanded();
+      for (const { id } of systems) if (event.affectsConfiguration(`${SECTION}.${id}`)) sidebar.tree.reloadSystem(id);
     }),
   );
   const setContexts = () => setProfileContexts(services);

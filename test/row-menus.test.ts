@@ -33,6 +33,9 @@ function listKinds(system: string): Set<string> {
   return new Set(files.flatMap((file) => readFileSync(file, "utf8").match(kind) ?? []));
 }
 
+const view = `${PREFIX}tree`;
+const toRow = (system: string, words: string): MenuRow => ({ view, viewItem: `${words} system:${system}` });
+
 function listRows(system: string): MenuRow[] {
   const values = [
     ...["closed", "connected", "failed"].map((state) => `connection.${state}`),
@@ -42,10 +45,7 @@ function listRows(system: string): MenuRow[] {
   ];
   return values
     .flatMap((value) => ["watched", "unwatched"].map((is) => `${value} lag:${is} locks:${is} health:${is}`))
-    .flatMap((viewItem) => [
-      { view: PREFIX + system, viewItem },
-      { view: `${PREFIX}tree`, viewItem: `${viewItem} system:${system}` },
-    ]);
+    .map((viewItem) => toRow(system, viewItem));
 }
 
 const withMark = (row: MenuRow, mark: string): MenuRow => ({
@@ -84,21 +84,16 @@ describe("the menu of a row", () => {
     });
   }
 
-  it("has at most ten entries in Profiles and Favorites", () => {
-    assertShort({ view: `${PREFIX}favoritesView`, viewItem: "" });
-    for (const { id } of systems)
-      for (const state of ["closed", "connected", "failed"])
-        assertShort({ view: `${PREFIX}profilesView`, viewItem: `profileConnection ${state} ${id}` });
-    for (const view of [`${PREFIX}profilesView`, `${PREFIX}tree`]) {
-      assertShort({ view, viewItem: "profile user" });
-      assert.ok(listEntries({ view, viewItem: "profile user" }).includes("allowEditing"));
-      assert.ok(!listEntries({ view, viewItem: "profile user editable" }).includes("allowEditing"));
-    }
+  it("has at most ten entries for a profile, and one for a favorite", () => {
+    assert.deepEqual(listEntries({ view, viewItem: "favorite" }), ["removeFavorite"]);
+    assertShort({ view, viewItem: "profile user" });
+    assert.ok(listEntries({ view, viewItem: "profile user" }).includes("allowEditing"));
+    assert.ok(!listEntries({ view, viewItem: "profile user editable" }).includes("allowEditing"));
   });
 
   it("offers to export and copy in any profile, and to import only where it may edit", () => {
     const list = (kind: string, mark = "") =>
-      listCommands({ view: PREFIX + kind.split(".")[0], viewItem: `node ${kind} expandable${mark}` })
+      listCommands(toRow(kind.split(".")[0] ?? "", `node ${kind} expandable${mark}`))
         .flatMap((id) => /(exportItems|importItems|copyTo)$/.exec(id)?.[0] ?? [])
         .sort();
     for (const kind of ["redis.database", "kafka.topic", "mongodb.collection"]) {
@@ -137,7 +132,7 @@ describe("the menu of a row", () => {
   });
 
   it("offers to disconnect only while connected", () => {
-    const offers = (viewItem: string) => listCommands({ view: `${PREFIX}redis`, viewItem }).includes("disconnect");
+    const offers = (viewItem: string) => listCommands(toRow("redis", viewItem)).includes("disconnect");
     assert.deepEqual(["connection.connected", "connection.closed"].map(offers), [true, false]);
   });
 });

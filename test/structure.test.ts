@@ -86,7 +86,6 @@ describe("the editor, its manifest and the command line", () => {
   /** An ID in a string or a pattern, alone or before a kind or a command; as a key; or in an import from its folder. */
   const NAMED = new RegExp(String.raw`["'\x60](${ids})["'\x60]|\b(${ids})(\\*\.[\w(]|: )|systems/(${ids})/`);
   const EXCEPTIONS = {
-    "scripts/manifest/aliases.ts": "It lists released commands.",
     "src/vscode/console/console-ids.ts": "The console has Redis' language, and released commands.",
     "src/vscode/console/consoles.ts": "The same.",
     "src/vscode/profiles/scan-host.ts": "Only Kafka has a file format of its own for connections.",

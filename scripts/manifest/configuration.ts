@@ -208,7 +208,6 @@ export function configuration(): Entry[] {
   const settings: [string, Entry][] = [
     ["timeout", number("timeout", 10, 1, 600)],
     ["pageSize", number("pageSize", 500, 10, 500)],
-    ["singleTree", { type: "boolean", default: true, markdownDescription: "%setting.singleTree%" }],
     ["liveTrees", liveTreesSchema()],
     // A workspace must not turn off a confirmation.
     [

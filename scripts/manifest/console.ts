@@ -11,7 +11,7 @@ import {
   SELECT_TARGET,
 } from "../../src/vscode/console/console-ids";
 import { TEXT_CHANGES } from "../../src/vscode/documents/save-settings";
-import { bindSendKey, type Entry, ID, item, viewId } from "./entry";
+import { bindSendKey, type Entry, ID, item, toKeyPrefix } from "./entry";
 
 export const IN_CONSOLE = `editorLangId == ${CONSOLE_LANGUAGE}`;
 
@@ -24,7 +24,7 @@ export const CONSOLE_COMMANDS = {
   [SELECT_TARGET]: undefined,
 };
 
-const IN_USE = systems.flatMap((system) => (system.loadConsole ? `${viewId(system)}.shown` : []));
+const IN_USE = systems.flatMap((system) => (system.loadConsole ? `${toKeyPrefix(system)}.shown` : []));
 const FOR_LUA_FILE = ["resourceLangId == lua", ...IN_USE].join(" && ");
 
 /** When the palette lists a command that needs an editor. */

@@ -6,14 +6,15 @@ export const ID = "clusterObserver";
 export type Json = string | number | boolean | Json[] | { [key: string]: Json };
 export type Entry = { [key: string]: Json };
 
-export const viewId = (system: System): string => `${ID}.${system.id}`;
+/** The beginning of a system's context keys. */
+export const toKeyPrefix = (system: System): string => `${ID}.${system.id}`;
 
-/** The view that has all systems, and the `when` clause of its setting. */
-export const SINGLE_TREE = { id: `${ID}.tree`, isOn: `config.${ID}.singleTree` };
+export const TREE = `${ID}.tree`;
 
-/** A `when` clause for the rows of a system, in its own view or in the single tree. */
-export const rowOfSystem = (system: System): string =>
-  `(view == ${viewId(system)} || view == ${SINGLE_TREE.id} && viewItem =~ / system:${system.id}$/)`;
+export const IN_TREE = `view == ${TREE}`;
+
+/** A `when` clause for the rows of a system. */
+export const rowOfSystem = (system: System): string => `${IN_TREE} && viewItem =~ / system:${system.id}$/`;
 
 export const item = (id: string, when: string, group: string): Entry => ({ command: `${ID}.${id}`, when, group });
 

@@ -11,7 +11,7 @@ import {
   listViewCommands,
 } from "../../src/features/features";
 import { systems } from "../../src/systems/index";
-import { type Entry, ID, item, SINGLE_TREE, viewId } from "./entry";
+import { type Entry, ID, IN_TREE, item, toKeyPrefix } from "./entry";
 
 const offering = ({ id }: Feature): System[] => systems.filter(({ offers }) => offers?.[id]);
 
@@ -36,7 +36,7 @@ export const FEATURE_COMMANDS = icons(false);
 /** Commands that only make sense on a row. */
 export const FEATURE_ROW_COMMANDS = icons(true);
 
-/** Commands of one system: its entries in the palette, and the icons in the title of its view. */
+/** Commands of one system, as entries of the palette. */
 export const FEATURE_VIEW_COMMANDS = Object.fromEntries(
   features.flatMap((feature) => listViewCommands(feature, systems).map(({ id }) => [id, feature.icon])),
 );
@@ -78,7 +78,7 @@ function buildPaletteCondition(feature: Feature, command: string): string {
     .filter(({ id }) => !feature.edits?.[command] || id === (feature.editSystem ?? id))
     .filter(({ id }) => !feature.pages?.commands.includes(command) || id === (feature.pages.system ?? id))
     .filter(({ id }) => command !== recording?.start || id === recording.system)
-    .map((system) => `${viewId(system)}.shown${unless}`)
+    .map((system) => `${toKeyPrefix(system)}.shown${unless}`)
     .join(" || ");
 }
 
@@ -94,39 +94,19 @@ const isWatching = (some: readonly Feature[]): string =>
   some.flatMap(({ id, watches }) => (watches ? `${ID}.watching.${id}` : [])).join(" || ");
 
 export const featureTitleItems = (): Entry[] => [
-  item(STOP_WATCHING, `view == ${SINGLE_TREE.id} && (${isWatching(features)})`, "2_go@9"),
-  ...systems.flatMap((system) => {
-    const inView = `view == ${viewId(system)}`;
-    const watching = isWatching(features.filter(({ id }) => system.offers?.[id]));
-    const buttons = features.flatMap((feature) => listViewCommands(feature, [system]));
-    return [
-      ...buttons.map(({ id }) => item(id, inView, "navigation@0")),
-      ...(watching ? [item(STOP_WATCHING, `${inView} && (${watching})`, "4_show@9")] : []),
-    ];
-  }),
+  item(STOP_WATCHING, `${IN_TREE} && (${isWatching(features)})`, "2_go@9"),
 ];
 
 /** The entries that only connections have. Those that they share with other rows are in `ROW_ACTIONS`. */
 export const featureRowItems = (): Entry[] =>
-  features.flatMap((feature) =>
-    feature.perProfile
-      ? connectionItems(feature)
-      : offering(feature).flatMap((system) => profilesViewItems(feature, system)),
-  );
+  features.filter(({ perProfile, pages }) => perProfile && !pages).flatMap(connectionItems);
 
-/**
- * A feature of whole profiles is on every connection, whose row has a button while it is in trouble. If it has pages
- * for single connections, the Profiles view offers those instead.
- */
-function connectionItems({ id, show, pages, menuOrder, watches }: Feature): Entry[] {
-  const inProfiles = (command: string) =>
-    item(command, `view == ${ID}.profilesView && viewItem =~ /^profileConnection /`, `2_panel@${menuOrder}`);
-  if (pages) return pages.commands.map(inProfiles);
-  const on = (pattern: string) => `view =~ /^${ID}\\./ && viewItem =~ /^connection\\.${pattern}/`;
+/** A feature of whole profiles is on every connection, whose row has a button while it is in trouble. */
+function connectionItems({ id, show, menuOrder, watches }: Feature): Entry[] {
+  const on = (pattern: string) => `${IN_TREE} && viewItem =~ /^connection\\.${pattern}/`;
   return [
     item(show, on(`.*\\b${id}:trouble\\b`), "inline@2"),
     item(show, on(""), `1_panel@${menuOrder}`),
-    inProfiles(show),
     ...(watches
       ? [
           item(watches.watch, on(`.*\\b${id}:unwatched\\b`), "1_panel@4"),
@@ -141,8 +121,3 @@ export const featureProfileItems = (when: string): Entry[] =>
     ...(perProfile ? [item(show, when, `1_profile@${menuOrder}`)] : []),
     ...(showProfile ? [item(showProfile, when, "1_profile@2")] : []),
   ]);
-
-function profilesViewItems({ show, showRow = show, menuOrder, polling }: Feature, system: System): Entry[] {
-  const when = `view == ${ID}.profilesView && viewItem =~ /^profileConnection \\w+ ${system.id}$/`;
-  return polling ? [item(showRow, when, `2_panel@${menuOrder}`)] : [];
-}

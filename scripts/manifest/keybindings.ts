@@ -1,8 +1,7 @@
 // The default keybindings.
-import { systems } from "../../src/systems/index";
 import { CONSOLE_KEYS } from "./console";
 import { DRAFT_KEYS } from "./drafts";
-import { type Entry, ID, SINGLE_TREE, viewId } from "./entry";
+import { type Entry, ID, TREE } from "./entry";
 import { IN_PREVIEW } from "./features";
 
 /** The keys of the trees by command, as in VS Code's Explorer. The commands are in `src/vscode/commands/key-commands.ts`. */
@@ -13,26 +12,20 @@ export const TREE_KEYS: Readonly<Record<string, Entry>> = {
 };
 
 export function keybindings(): Entry[] {
-  const trees = [
-    ...systems.map((system) => ({ view: viewId(system), system: system.id })),
-    { view: SINGLE_TREE.id, system: "" },
-  ];
   return [
     { command: `${ID}.findEverywhere`, key: "ctrl+shift+alt+f", mac: "cmd+shift+alt+f", when: `${ID}.hasConnections` },
     ...CONSOLE_KEYS,
     ...DRAFT_KEYS,
     // The keys of VS Code's “Keep Editor”, which has no effect on a webview.
     { command: `${ID}.keepPanelOpen`, key: "ctrl+k enter", mac: "cmd+k enter", when: IN_PREVIEW },
-    ...trees.flatMap(({ view, system }) =>
-      Object.entries(TREE_KEYS).map(([id, keys]) => ({
-        command: `${ID}.${id}`,
-        ...keys,
-        // The find box is an input inside the tree. A sticky row has a focus of its own.
-        // VS Code still passes the last focused row after Escape has unmarked it.
-        when: `focusedView == ${view} && listFocus && listHasSelectionOrFocus && !inputFocus && !treestickyScrollFocused`,
-        // VS Code replaces the object by the focused row, as it does for the buttons in a view's title.
-        args: [system, { $treeViewId: view, $focusedTreeItem: true }],
-      })),
-    ),
+    ...Object.entries(TREE_KEYS).map(([id, keys]) => ({
+      command: `${ID}.${id}`,
+      ...keys,
+      // The find box is an input inside the tree. A sticky row has a focus of its own.
+      // VS Code still passes the last focused row after Escape has unmarked it.
+      when: `focusedView == ${TREE} && listFocus && listHasSelectionOrFocus && !inputFocus && !treestickyScrollFocused`,
+      // VS Code replaces the object by the focused row, as it does for the buttons in a view's title.
+      args: [{ $treeViewId: TREE, $focusedTreeItem: true }],
+    })),
   ];
 }

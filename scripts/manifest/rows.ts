@@ -1,11 +1,8 @@
 // Writes the actions of rows as entries of the trees' menu.
-import { findSystem, systems } from "../../src/systems/index";
+import { findSystem } from "../../src/systems/index";
 import { ROW_ACTIONS } from "../../src/vscode/row-actions/row-actions";
 import { buildRowPattern } from "../../src/vscode/tree/context-value";
-import { type Entry, ID, item, rowOfSystem } from "./entry";
-
-/** The `when` clause for the view of any system, and for the single tree. */
-export const IN_TREE = `view =~ /^${ID}\\.(${systems.map(({ id }) => id).join("|")}|tree)$/`;
+import { type Entry, ID, IN_TREE, item, rowOfSystem } from "./entry";
 
 export const rowActionItems = (): Entry[] =>
   ROW_ACTIONS.flatMap((action) => {

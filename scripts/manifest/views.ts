@@ -1,49 +1,22 @@
 // The sidebar and the walkthrough. Their texts are in package.nls*.json.
-import { systems } from "../../src/systems/index";
-import { type Entry, ID, SINGLE_TREE, viewId } from "./entry";
+import { type Entry, ID, TREE } from "./entry";
 
 const icon = "media/icons/activity-bar.svg";
 
-/**
- * An extension cannot resize a view. VS Code applies `initialSize` only to a view that appears expanded, and that it
- * has not stored a height for. So no view starts collapsed, and another one stands in for Profiles while that would be
- * alone and get the whole height: before the first profile, and before activation.
- */
-export function views(): Entry {
-  const [profiles, welcome] = [`${ID}.profilesView`, `${ID}.welcomeView`];
-  const [hasProfiles, hasViews] = [`${ID}.hasProfiles`, `!${SINGLE_TREE.isOn}`];
-  return {
-    viewsContainers: { activitybar: [{ id: ID, title: "Cluster Observer", icon }] },
-    views: {
-      [ID]: [
-        { id: `${ID}.offerView`, name: "%view.offer%", icon, initialSize: 2, when: `${ID}.hasOffer` },
-        { id: `${ID}.favoritesView`, name: "%view.favorites%", icon, initialSize: 1, when: `${ID}.hasFavorites` },
-        { id: welcome, name: "%view.profiles%", icon, initialSize: 2, when: `!${hasProfiles} && ${hasViews}` },
-        { id: profiles, name: "%view.profiles%", icon, initialSize: 2, when: `${hasProfiles} && ${hasViews}` },
-        { id: SINGLE_TREE.id, name: "%view.tree%", icon, initialSize: 8, when: SINGLE_TREE.isOn },
-        ...systems.map((system) => ({
-          id: viewId(system),
-          name: system.title,
-          icon,
-          initialSize: system.menus?.hasSmallView ? 3 : 4,
-          when: `(${viewId(system)}.shown && ${hasProfiles} || ${viewId(system)}.shown == byHand) && ${hasViews} && (!${ID}.maximized || ${ID}.maximized == ${system.id})`,
-        })),
-      ],
-    },
-    viewsWelcome: [
-      ...[welcome, SINGLE_TREE.id].flatMap((view) => [
-        { view, contents: "%welcome.profiles%", when: `${ID}.noProfiles && !${ID}.offersServers` },
-        // The offer above has the sidebar's only call to action.
-        { view, contents: "%welcome.offer%", when: `${ID}.noProfiles && ${ID}.offersServers` },
-      ]),
-      ...systems.map((system) => ({
-        view: viewId(system),
-        contents: "%welcome.system%",
-        when: `${viewId(system)}.shown == byHand`,
-      })),
+export const views = (): Entry => ({
+  viewsContainers: { activitybar: [{ id: ID, title: "Cluster Observer", icon }] },
+  views: {
+    [ID]: [
+      { id: `${ID}.offerView`, name: "%view.offer%", icon, initialSize: 2, when: `${ID}.hasOffer` },
+      { id: TREE, name: "%view.tree%", icon, initialSize: 8 },
     ],
-  };
-}
+  },
+  viewsWelcome: [
+    { view: TREE, contents: "%welcome.profiles%", when: `${ID}.noProfiles && !${ID}.offersServers` },
+    // The offer above has the sidebar's only call to action.
+    { view: TREE, contents: "%welcome.offer%", when: `${ID}.noProfiles && ${ID}.offersServers` },
+  ],
+});
 
 /** The steps of the walkthrough, each with its picture in media/pictures/. */
 const STEPS = {

@@ -226,8 +226,7 @@ export function listFeatureCommands({
 }
 
 /**
- * The commands for the icon in the title of a view. Each system has its own, since VS Code does not say which view was
- * clicked.
+ * The commands that list a feature in the palette under the name of each system that offers it.
  */
 export function listViewCommands({ id, show, polling, perProfile }: Feature, systems: readonly System[]) {
   const offering = polling && !perProfile ? systems.filter(({ offers }) => offers?.[id]) : [];

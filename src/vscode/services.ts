@@ -49,7 +49,6 @@ import { ContextFlag } from "./status-item";
 import { listTerminals } from "./terminals";
 import { Badges } from "./tree/badges";
 import type { Menus } from "./tree/lost-rows";
-import { MaximizedView } from "./tree/maximized-view";
 import { MenuRows } from "./tree/menu-rows";
 
 /** Shared by the parts of this folder; created once by `activate`. */
@@ -80,7 +79,6 @@ export interface Services {
   readonly sentRecords: SentRecords;
   readonly badges: Badges;
   readonly menuRows: MenuRows;
-  readonly maximized: MaximizedView;
   /** Whether a connection has ever been opened in this workspace. Until then, nothing is shown unasked. */
   hasConnected(): boolean;
 }
@@ -227,7 +225,6 @@ export function createServices(context: ExtensionContext): Services {
       store: (sends) => context.globalState.update(SENT_RECORDS_KEY, sends),
     }),
     badges: new Badges(systemClock),
-    maximized: new MaximizedView(),
     menuRows: new MenuRows(systemClock, () => commands.executeCommand("list.toggleSelection")),
   };
 }

@@ -3,7 +3,6 @@ import { type FeatureWith, type Interval, MAX_SECONDS } from "../features/featur
 
 export const SECTION = "clusterObserver";
 export const LIVE_TREES = "liveTrees";
-export const SINGLE_TREE = "singleTree";
 const CONFIRM_CELL_EDITS = "confirmCellEdits";
 export const CONTAINERS_ENABLED = "containers.enabled";
 export const UNDO_SIZE = "undo.maxSize";
@@ -20,8 +19,6 @@ export const settings = {
   timeout: (): number => clamp(read("timeout", 10), 1, 600) * 1000,
   /** rows of one page */
   pageSize: (): number => clamp(read("pageSize", MAX_PAGE_SIZE), 10, MAX_PAGE_SIZE),
-  /** true: one tree of all systems, instead of a view for each */
-  singleTree: (): boolean => read<boolean>(SINGLE_TREE, true),
   /** whether the trees follow the servers of a profile */
   followsServer: (isProduction: boolean): boolean => {
     const value = read<string>(LIVE_TREES, "exceptProduction");

@@ -10,7 +10,7 @@ import { eventually } from "../support/eventually";
  */
 export async function connectionReport(system: string, values: Values, below = 0): Promise<string> {
   const profile = { id: "p", name: "P", access: "observe" };
-  const row = { type: "profileConnection", connection: { profile, name: system, system, values }, profile };
+  const row = { type: "connection", connection: { profile, name: system, system, values } };
   await env.clipboard.writeText("");
   let delay = 0;
   await eventually("the report", async () => {

@@ -9,11 +9,10 @@ import { connectionReport } from "./connection-report";
 
 const COMMAND = "clusterObserver.testConnection";
 
-/** What a row of the Profiles view hands to its command. */
+/** What a connection's row hands to its command. */
 const row = (name: string, url: string) => ({
-  type: "profileConnection",
+  type: "connection",
   connection: { profile: { id: "p", name: "P", access: "observe" }, name, system: "redis", values: { url } },
-  profile: { id: "p", name: "P" },
 });
 
 describe("the test of a connection", () => {

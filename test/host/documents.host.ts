@@ -320,7 +320,7 @@ describe("names in code", () => {
     // A visible tree would connect again.
     await commands.executeCommand("workbench.action.closeSidebar");
     const connection = { profile: { id: "code" }, name: "redis" };
-    await commands.executeCommand("clusterObserver.disconnect", { type: "profileConnection", connection });
+    await commands.executeCommand("clusterObserver.disconnect", { type: "connection", connection });
     await eventually("the sockets are closed", () => traffic.closed === traffic.opened);
     const before = { ...traffic };
     assert.match(await hover("in-code:7"), /key in code.*Last seen/s);

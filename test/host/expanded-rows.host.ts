@@ -4,20 +4,10 @@ import assert from "node:assert/strict";
 import { systemClock } from "../../src/core/deadline";
 import type { Observer } from "../../src/observer/observer";
 import { createPlainObserver } from "../../src/observer/plain-host";
-import { findSystem } from "../../src/systems/index";
 import { Badges } from "../../src/vscode/tree/badges";
 import { ClusterTree } from "../../src/vscode/tree/cluster-tree";
-import { ExpandedRows } from "../../src/vscode/tree/expanded-rows";
-import { type Overlay, rowId } from "../../src/vscode/tree/rows";
+import { rowId } from "../../src/vscode/tree/rows";
 import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
-
-const NO_OVERLAY: Overlay = {
-  of: () => undefined,
-  facts: () => [],
-  seen() {},
-  badge: () => undefined,
-  onDidChange: () => () => {},
-};
 
 // A window loses the event of a click only by chance, so this test makes VS Code's calls itself.
 describe("a row whose children VS Code requests without reporting its expansion", () => {
@@ -43,8 +33,7 @@ describe("a row whose children VS Code requests without reporting its expansion"
     observer = createPlainObserver({
       profiles: [{ name: "dev", connections: [{ system: "redis", url: server.url }] }],
     });
-    const [redis, rows] = [findSystem("redis") ?? assert.fail(), new ExpandedRows(memento, "redis")];
-    tree = new ClusterTree(redis, observer, observer.profiles, NO_OVERLAY, new Badges(systemClock), rows);
+    tree = new ClusterTree(observer, observer.profiles, new Map(), new Badges(systemClock), memento);
   });
 
   afterEach(async () => {
@@ -55,8 +44,8 @@ describe("a row whose children VS Code requests without reporting its expansion"
   after(() => server?.stop());
 
   async function expandDatabase() {
-    const [connection] = await tree.getChildren();
-    const [database] = await tree.getChildren(connection);
+    const [connection = assert.fail()] = tree.roots();
+    const [database = assert.fail()] = await tree.getChildren(connection);
     assert.equal(stored, undefined, "The only connection expands by itself.");
     return tree.getChildren(database);
   }
@@ -67,9 +56,9 @@ describe("a row whose children VS Code requests without reporting its expansion"
   });
 
   it("is not stored if a filter has expanded it", async () => {
-    tree.filter = "cart";
-    const [connection] = await tree.getChildren();
-    const [database] = await tree.getChildren(connection);
+    tree.setFilter("redis", "cart");
+    const [connection = assert.fail()] = tree.roots();
+    const [database = assert.fail()] = await tree.getChildren(connection);
     const [folder = assert.fail()] = await tree.getChildren(database);
     assert.equal((await tree.getChildren(folder)).length, 2);
     assert.ok(!String(stored).includes(rowId(folder)), String(stored));

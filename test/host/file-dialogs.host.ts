@@ -8,7 +8,6 @@ import { mock } from "node:test";
 import { commands, DataTransfer, DataTransferItem, type SaveDialogOptions, Uri, window, workspace } from "vscode";
 import { child, root } from "../../src/core/address";
 import type { Answers } from "../../src/core/contract/edit";
-import { findSystem } from "../../src/systems/index";
 import { FileDrop } from "../../src/vscode/commands/edit-commands";
 import { deliverRows } from "../../src/vscode/deliver-rows";
 import { formatFile } from "../../src/vscode/file-locations";
@@ -18,7 +17,11 @@ import { eventually } from "../support/eventually";
 import { localProfile, useProfile } from "./profiles";
 
 const buildRow = (kind: string, ...path: string[]) =>
-  ({ type: "node", node: { kind, address: child(root("local", "hdfs"), ...path) } }) as Row;
+  ({
+    type: "node",
+    node: { kind, address: child(root("local", "hdfs"), ...path) },
+    parent: { type: "connection", connection: { system: "hdfs" } },
+  }) as Row;
 
 /** What “Show Local” and a drop from the desktop give an extension on a remote machine. */
 const onDesktop = (path: string) => Uri.file(path).with({ scheme: "vscode-local" });
@@ -91,7 +94,7 @@ describe("file dialogs and drops", () => {
     const drop = (...uris: Uri[]) => {
       const data = new DataTransfer();
       data.set("text/uri-list", new DataTransferItem(uris.join("\r\n")));
-      return new FileDrop(findSystem("hdfs") ?? assert.fail(), start, log).handleDrop(directory, data);
+      return new FileDrop(start, log).handleDrop(directory, data);
     };
     const onDisk = Uri.file(join(folder, "a.csv"));
     await drop(onDisk, onDesktop("/b.csv"));

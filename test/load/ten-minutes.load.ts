@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
-import { commands, TabInputWebview, window, workspace } from "vscode";
+import { commands, TabInputWebview, window } from "vscode";
 import { servers } from "../../dev/servers/shared";
 import { api, localProfile, setProfiles } from "../host/profiles";
 import { eventually } from "../support/eventually";
@@ -54,19 +54,18 @@ describe(`${MINUTES} minutes with ${ROWS} rows, three connections that refresh, 
     client.disconnect();
   });
 
-  const systems = ["hdfs", "redis", "kafka"] as const;
-  const refresh = () => Promise.all(systems.map((id) => commands.executeCommand(`clusterObserver.${id}.refresh`)));
+  const refresh = () => commands.executeCommand("clusterObserver.refreshAll");
   /** how often Redis was asked for the type of a key */
   const typesAsked = async (): Promise<number> =>
     Number(/cmdstat_type:calls=(\d+)/.exec(await client.info("commandstats"))?.[1] ?? 0);
 
   async function openEverything(): Promise<void> {
-    // Each system gets its own share of the rows.
-    await workspace.getConfiguration("clusterObserver").update("singleTree", false, true);
-    for (const id of systems) {
-      await commands.executeCommand(`clusterObserver.${id}.focus`);
-      await commands.executeCommand("list.collapseAll");
+    await commands.executeCommand("clusterObserver.tree.focus");
+    await commands.executeCommand("list.collapseAll");
+    // The three systems are the last rows. The lowest comes first, so that the others keep their positions.
+    for (const position of [6, 5, 4]) {
       await commands.executeCommand("list.focusFirst");
+      await commands.executeCommand("list.focusDown", position);
       for (let row = 0; row < ROWS; row++) {
         await commands.executeCommand("list.expand");
         // The first ones are levels that have to come before there is anything below them.

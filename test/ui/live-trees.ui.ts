@@ -158,42 +158,25 @@ describe("trees beside a running program, without Refresh", () => {
     await workbench.picture("trouble-jobs");
   });
 
-  it("keeps checking with the Redis view collapsed after a restart, and opens no production connection", async () => {
+  it("keeps checking with its rows collapsed after a restart, and opens no production connection", async () => {
     await workbench.runCommand("View: Close All Editors");
-    // This test and the next are about the checks of the Profiles view, which only the separate views have.
-    await workbench.setUserSetting("clusterObserver.singleTree", false);
-    await (await workbench.separateView("Redis")).expand("dev");
-    const profiles = await workbench.separateView("Profiles");
-    await eventually(async () => assert.match((await profiles.find(["dev", "Redis"])).accessible, / · Available, /));
-    const view = await workbench.separateView("Profiles", { alone: true });
+    const view = await workbench.view("Cluster Observer");
+    await view.expand("dev", "Redis");
     await workbench.restartExtension();
-    await shows(
-      view,
-      /^Overview: dev .*2 leaked.*\ndev.*\n.*\nJobs 5 jobs failed\nLocks 2 leaked\n.*\nprod.*\nRedis.*$/,
-    );
+    await shows(view, /\nJobs 5 jobs failed\nLocks 2 leaked\n.*\nLocks not checked in production\n/s);
     const badge = workbench.page.locator(".activitybar .badge-content");
     await badge.getByText("3", { exact: true }).waitFor();
-    await workbench.separateView("Redis", { alone: true });
+    await view.collapse("dev", "Redis");
     await redis.del("lock:report");
     await badge.getByText("2", { exact: true }).waitFor();
   });
 
-  it("opens the Overview on a click on a profile, and lists a second profile's trouble at the top", async () => {
-    const view = await workbench.separateView("Profiles", { alone: true });
+  it("opens the Overview on a click on a profile", async () => {
+    const view = await workbench.view("Cluster Observer");
     await (await view.row("prod")).locator(".label-name").click();
     await workbench.panelFrame().getByRole("button", { name: "Resume", exact: true }).waitFor();
     assert.equal((await view.find(["prod"])).expanded, true);
-    await workbench.runCommand("View: Close All Editors");
-    const connections = [{ system: "redis", url: `redis://127.0.0.1:${port}`, allowTrace: true }];
-    const profiles = ["dev", "test", "prod"].map((name) => ({ name, connections, production: name === "prod" }));
-    await workbench.setUserSetting("clusterObserver.profiles", profiles);
-    await view.menu(["test", "Redis"], "Connect");
-    await shows(view, /^Overview: dev.*\nOverview: test .*1 leaked/);
-    await (await view.row("Overview: test")).click();
-    await workbench.panelFrame().locator(".block-card", { hasText: "card declined" }).waitFor();
-    await workbench.picture("overview-rows");
     await workbench.resetViews();
-    await workbench.setUserSetting("clusterObserver.singleTree", true);
     await workbench.runCommand("View: Close All Editors");
   });
 

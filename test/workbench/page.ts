@@ -56,11 +56,11 @@ export class WorkbenchPage {
   }
 
   /**
-   * Shows a view of the default sidebar. The title of a system gives its rows in the single tree.
+   * Shows a view of the sidebar. The title of a system gives its rows in the tree.
    * @param alone collapses the other systems or views
    */
   async view(name: string, { alone = false } = {}): Promise<TreeView> {
-    if (!isSystemTitle(name)) return this.separateView(name, { alone });
+    if (!isSystemTitle(name)) return this.showPane(name, { alone });
     await this.showContainer();
     const tree = new SystemTree(this.page, name, () => this.settle());
     await this.fold(tree.pane, true);
@@ -69,10 +69,10 @@ export class WorkbenchPage {
   }
 
   /**
-   * Shows and expands the view with this title. A system has one only while `singleTree` is off.
+   * Shows and expands the view with this title.
    * @param alone collapses the other views, so that it gets the whole height
    */
-  async separateView(name: string, { alone = false } = {}): Promise<TreeView> {
+  private async showPane(name: string, { alone = false } = {}): Promise<TreeView> {
     await this.showContainer();
     const view = new TreeView(this.page, name, () => this.settle());
     await this.fold(view.pane, true);

@@ -19,8 +19,6 @@ export interface SystemMenus {
   readonly decodable?: readonly string[];
   /** The rows that open the console, in addition to the connection's own row. */
   readonly console?: readonly string[];
-  /** True if a connection has few top-level rows, so the view starts at half the usual height. */
-  readonly hasSmallView?: boolean;
 }
 
 interface FixedRow {

@@ -53,7 +53,6 @@ export const hdfs: System = {
       "(directory|file) ": ["showDiskUsage", "move", "setPermission", "setReplication"],
       "(directory|file) .*trashed": ["rename"],
     },
-    hasSmallView: true,
   },
   disclosure: {
     plainKinds: ["hdfs.directory", "hdfs.file", "hdfs.symlink"],

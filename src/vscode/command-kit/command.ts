@@ -9,7 +9,7 @@ import { inform, report } from "../notifications";
 import type { Services } from "../services";
 import { SECTION } from "../settings";
 import { hasButton, hasLostRow, toButtonId } from "../tree/lost-rows";
-import type { ProfileRow } from "../tree/profiles-view";
+import type { ProfileRow } from "../tree/profile-rows";
 import { addressOfRow, connectionOf, type Row } from "../tree/rows";
 import { hasAlias, toAliasId } from "./palette-aliases";
 
@@ -50,12 +50,12 @@ export type Target = ProfileRow | Row;
 /** undefined if the command was called from the palette */
 export function addressOfTarget(target: Target | undefined): Address | undefined {
   if (!target || target.type === "profile" || target.type === "problem") return undefined;
-  return target.type === "profileConnection" ? connectionAddress(target.connection) : addressOfRow(target);
+  return addressOfRow(target);
 }
 
 export function connectionOfTarget(target: Target | undefined): Connection | undefined {
   if (!target || target.type === "profile" || target.type === "problem") return undefined;
-  return target.type === "profileConnection" ? target.connection : connectionOf(target);
+  return connectionOf(target);
 }
 
 /** @param none the message if there is nothing to choose from; absent: the user has been told */

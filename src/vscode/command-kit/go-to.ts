@@ -4,46 +4,42 @@ import { type Address, child, connectionAddress, formatAddress, parseAddress, ro
 import type { Connection } from "../../core/contract/system";
 import type { Text } from "../../core/text";
 import type { Observer } from "../../observer/observer";
-import { findSystem } from "../../systems/index";
+import { findSystem, systems } from "../../systems/index";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import { inform } from "../notifications";
 import type { Services } from "../services";
 import { buildPageCommand } from "../tree/clicks";
-import { type ClusterView, viewAt } from "../tree/cluster-view";
 import { type Row, rowId } from "../tree/rows";
+import type { Sidebar } from "../tree/sidebar";
 import { openRow, PRESERVE_FOCUS, SHOW_SERVER, toUri } from "../uris";
 import { askAddress } from "./ask-address";
 import { addressOfTarget, type Command, connectionItem, listOrAddConnection, pickConnection, pickOne } from "./command";
 import { getSelectedText } from "./selection";
 
 /** The “Go to…” commands of each system (`clusterObserver.<system>.<goTo>`), its fixed rows, and `clusterObserver.goToAddress`. */
-export function goToCommands(
-  views: readonly ClusterView[],
-  services: Services,
-  state: Memento,
-): Record<string, Command> {
-  const commands: Record<string, Command> = { goToAddress: () => goToAddress(views, services) };
-  for (const view of views) {
-    const { id, title } = view.system;
-    const list = () => services.observer.connections().filter(({ system }) => system === id);
+export function goToCommands(sidebar: Sidebar, services: Services, state: Memento): Record<string, Command> {
+  const commands: Record<string, Command> = { goToAddress: () => goToAddress(sidebar, services) };
+  for (const system of systems) {
+    const { id, title } = system;
+    const list = () => services.observer.connections().filter((one) => one.system === id);
     const pick = () => pickConnection(list, { title, none: l10n.t("No profile has a connection to {0} yet.", title) });
-    for (const [name, { segment, needs }] of Object.entries(view.system.menus?.fixedRows ?? {})) {
+    for (const [name, { segment, needs }] of Object.entries(system.menus?.fixedRows ?? {})) {
       commands[`${id}.${name}`] = async () => {
         const top = await pick();
         if (!top) return;
-        if (view.system.offers?.overview?.tabs?.some((tab) => tab.id === segment))
+        if (system.offers?.overview?.tabs?.some((tab) => tab.id === segment))
           await editorCommands.executeCommand(SHOW_SERVER, toUri(child(top, segment)));
-        else if (!needs || services.observer.connection(top)?.values[needs]) await show(view, child(top, segment));
+        else if (!needs || services.observer.connection(top)?.values[needs]) await show(sidebar, child(top, segment));
         else await inform(l10n.t("This connection has no “{0}”. Add it with “Edit Profile…”.", needs));
       };
     }
-    for (const way of view.system.goTo) {
+    for (const way of system.goTo) {
       const ask = async (place: Address | undefined, value?: string): Promise<Address | undefined> => {
         if (!place) return undefined;
         void state.update(LAST_PROFILE_KEY, place.profile);
         const top = root(place.profile, place.connection);
-        const filter = way.canFilter && ((typed: string) => view.showMatches(typed, place));
+        const filter = way.canFilter && ((typed: string) => sidebar.showMatches(id, typed, place));
         if (list().length === 1)
           return askAddress(services.observer, { ...way, filter }, top, `${title}: ${localize(way.title)}`, value);
         const askElsewhere = async (typed: string) => ask(await pick(), typed);
@@ -58,7 +54,7 @@ export function goToCommands(
       commands[`${id}.${way.id}`] = async (row?: Row) => {
         const place = addressOfTarget(row) ?? findInLastProfile(list(), state) ?? (await pick());
         const address = await ask(place, getSelectedText());
-        if (address) await goTo(view, address);
+        if (address) await goTo(sidebar, address);
       };
     }
   }
@@ -86,7 +82,7 @@ export async function askInConnection(
 export const formatPromptTitle = (command: Text, { profile, connection }: Address): string =>
   escapeMarkup(`${localize(command).replace(/…$/, "")}: ${profile} › ${connection}`);
 
-async function goToAddress(views: readonly ClusterView[], { observer }: Services): Promise<void> {
+async function goToAddress(sidebar: Sidebar, { observer }: Services): Promise<void> {
   const typed = await window.showInputBox({
     title: l10n.t("Go to Address"),
     prompt: l10n.t("An address, as copied by “Copy Address”"),
@@ -97,8 +93,7 @@ async function goToAddress(views: readonly ClusterView[], { observer }: Services
   });
   const parsed = typed ? parseAddress(typed) : undefined;
   const address = parsed && (observer.connection(parsed) ? parsed : await askProfile(observer, parsed));
-  const view = address && viewAt(views, address, observer);
-  if (view) await goTo(view, address);
+  if (address) await goTo(sidebar, address);
 }
 
 /** An address copied by somebody else names their profile: asks which of the user's own to use. */
@@ -115,16 +110,16 @@ async function askProfile(observer: Observer, parsed: Address): Promise<Address 
 }
 
 /** Shows the row of an address, and its document if it has one. Returns the row. */
-export async function show(view: ClusterView, address: Address): Promise<Row> {
-  const row = await view.reveal(address, new AbortController().signal);
+export async function show(sidebar: Sidebar, address: Address): Promise<Row> {
+  const row = await sidebar.reveal(address, new AbortController().signal);
   if (row.type !== "node" || !row.node.readable || row.node.expandable) return row;
   await openRow(formatAddress(address) === rowId(row) ? row.node : { address });
   return row;
 }
 
 /** Like `show`, but also opens the page of a topic or folder, and gives it the focus. */
-async function goTo(view: ClusterView, address: Address): Promise<void> {
-  const row = await show(view, address);
+async function goTo(sidebar: Sidebar, address: Address): Promise<void> {
+  const row = await show(sidebar, address);
   const page = row.type === "node" && row.node.expandable && buildPageCommand(row.node);
   if (page)
     await editorCommands.executeCommand(

@@ -8,8 +8,8 @@ import type { Reports } from "../edits/reports";
 import { escapeMarkup } from "../escape-markup";
 import { confirmDone, inform } from "../notifications";
 import type { Services } from "../services";
-import { type ClusterView, viewAt } from "../tree/cluster-view";
 import { addressOfRow, type Row } from "../tree/rows";
+import type { Sidebar } from "../tree/sidebar";
 import {
   addressOfUri,
   hexUri,
@@ -24,11 +24,7 @@ import {
 import { comparable } from "./comparable";
 
 /** The commands of open documents, and the comparison of two addresses. */
-export function documentCommands(
-  views: readonly ClusterView[],
-  services: Services,
-  reports: Reports,
-): Record<string, Command> {
+export function documentCommands(sidebar: Sidebar, services: Services, reports: Reports): Record<string, Command> {
   let chosen: Uri | undefined;
   const showDiff = async (one: Uri, other: Uri) => {
     const [left, right] = await comparable(services, reports, one, other);
@@ -74,7 +70,7 @@ export function documentCommands(
       const open = clusterUri(uri);
       if (!open) return;
       const address = { ...addressOfUri(open), part: undefined };
-      await viewAt(views, address, services.observer)?.reveal(address, new AbortController().signal);
+      await sidebar.reveal(address, new AbortController().signal);
     },
     selectForCompare: async (target?: Uri | Row) => {
       chosen = comparedUri(target);

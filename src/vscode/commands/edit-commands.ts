@@ -4,6 +4,7 @@ import type { Answers, Edit } from "../../core/contract/edit";
 import type { System } from "../../core/contract/system";
 import { text } from "../../core/text";
 import { formatValue } from "../../observer/decoding/formatted-value";
+import { findSystem, systems } from "../../systems/index";
 import { askAddress } from "../command-kit/ask-address";
 import { type Command, pickConnection, pickOne } from "../command-kit/command";
 import { formatPromptTitle } from "../command-kit/go-to";
@@ -17,23 +18,21 @@ import { toDiskPath } from "../file-locations";
 import { localize, localizeAll } from "../localize";
 import { inform, report } from "../notifications";
 import type { Services } from "../services";
-import type { ClusterView } from "../tree/cluster-view";
-import { isRow, type Row } from "../tree/rows";
+import { connectionOf, isRow, type Row } from "../tree/rows";
+import type { Sidebar } from "../tree/sidebar";
+import type { SidebarRow } from "../tree/sidebar-rows";
 import { formattedUri, toUri } from "../uris";
 
 /** `clusterObserver.<system>.<edit>` for everything that can be done with a system's nodes. */
-export function editCommands(
-  views: readonly ClusterView[],
-  services: Services,
-  editor: EditRunner,
-): Record<string, Command> {
-  const commands = views.flatMap((view) =>
-    (view.system.edits ?? []).map((edit): [string, Command] => [
-      `${view.system.id}.${edit.id}`,
+export function editCommands(sidebar: Sidebar, services: Services, editor: EditRunner): Record<string, Command> {
+  const commands = systems.flatMap((system) =>
+    (system.edits ?? []).map((edit): [string, Command] => [
+      `${system.id}.${edit.id}`,
       async (row?: Row, rows?: readonly Row[]) => {
-        if (!row && (await runOnPage(view, edit))) return;
-        const targets = selectTargets(edit, row, rows?.filter(isRow) ?? (row ? [row] : view.selected));
-        const addresses = targets.length ? targets : await askTarget(view, services, edit);
+        if (!row && (await runOnPage(sidebar, system, edit))) return;
+        const selected = sidebar.selected.filter((one) => connectionOf(one).system === system.id);
+        const targets = selectTargets(edit, row, rows?.filter(isRow) ?? (row ? [row] : selected));
+        const addresses = targets.length ? targets : await askTarget(system, services, edit);
         if (edit.opens !== "document") return editor.run(edit, addresses);
         const [first] = addresses;
         if (first && (await ensureEditable(services.profiles, first)))
@@ -45,8 +44,9 @@ export function editCommands(
 }
 
 /** From the palette, an edit takes the chosen rows of a page that was used after the tree. Returns whether it has. */
-async function runOnPage({ system, usedAt }: ClusterView, { id }: Edit): Promise<boolean> {
+async function runOnPage({ lastUse }: Sidebar, system: System, { id }: Edit): Promise<boolean> {
   const page = findActivePage();
+  const usedAt = lastUse?.system === system.id ? lastUse.at : 0;
   return page !== undefined && page.focusedAt > usedAt && page.run("itemAction", `${system.id}.${id}`);
 }
 
@@ -62,11 +62,7 @@ async function editDocument(edit: Edit, address: Address, { documents }: Service
 }
 
 /** Asks for the connection and the target when the command comes from the palette without a suitable selection. */
-async function askTarget(
-  { system }: ClusterView,
-  { observer, profiles }: Services,
-  edit: Edit,
-): Promise<readonly Address[]> {
+async function askTarget(system: System, { observer, profiles }: Services, edit: Edit): Promise<readonly Address[]> {
   const list = () => observer.connections().filter((connection) => connection.system === system.id);
   const question = { title: formatTitle(edit), none: l10n.t("No profile has a connection to {0} yet.", system.title) };
   const connection = await (edit.reads
@@ -105,19 +101,20 @@ async function askDatabase(
 const URI_LIST = "text/uri-list";
 
 /** Files that are dropped onto a row start the edit that takes them. */
-export class FileDrop implements TreeDragAndDropController<Row> {
+export class FileDrop implements TreeDragAndDropController<SidebarRow> {
   readonly dropMimeTypes = [URI_LIST];
   readonly dragMimeTypes: string[] = [];
 
   constructor(
-    private readonly system: System,
     private readonly start: (edit: Edit, row: Row, answers: Answers) => Promise<void>,
     private readonly log: LogOutputChannel,
   ) {}
 
-  async handleDrop(row: Row | undefined, data: DataTransfer): Promise<void> {
-    if (!row) return;
-    const edit = this.system.edits?.find((candidate) => candidate.drop && fits(candidate, row));
+  async handleDrop(row: SidebarRow | undefined, data: DataTransfer): Promise<void> {
+    if (!row || !isRow(row)) return;
+    const edit = findSystem(connectionOf(row).system)?.edits?.find(
+      (candidate) => candidate.drop && fits(candidate, row),
+    );
     const list = (await data.get(URI_LIST)?.asString()) ?? "";
     const uris = list.split(/\r?\n/).filter((line) => line && !line.startsWith("#"));
     if (uris.length === 0) return;

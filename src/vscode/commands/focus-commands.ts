@@ -1,32 +1,28 @@
 import { commands, type Disposable, l10n, TextEditorSelectionChangeKind, type Uri, window } from "vscode";
 import { formatAddress } from "../../core/address";
+import type { System } from "../../core/contract/system";
+import { findSystem, systems } from "../../systems/index";
 import { pickOne, register } from "../command-kit/command";
 import { findActivePage } from "../command-kit/open-pages";
 import { escapeMarkup } from "../escape-markup";
 import { confirmDone, inform } from "../notifications";
 import type { Services } from "../services";
 import { SECTION } from "../settings";
-import type { ClusterView } from "../tree/cluster-view";
-import type { ProfilesView } from "../tree/profiles-view";
 import { rowId } from "../tree/rows";
+import type { Sidebar } from "../tree/sidebar";
 import { addressOfUri, sourceUri } from "../uris";
 
 /**
  * Registers the palette's Refresh and Clear Filter, which act on what has the focus. An extension cannot ask for that,
- * and `focusedView` is empty while the palette is open. So a tree counts as focused if it was used after the editor,
+ * and `focusedView` is empty while the palette is open. So a system's rows count as focused if they were used after the editor,
  * and each command names what it has acted on.
  */
-export function registerFocusCommands(
-  views: readonly ClusterView[],
-  profiles: ProfilesView,
-  services: Services,
-): Disposable[] {
+export function registerFocusCommands(sidebar: Sidebar, services: Services): Disposable[] {
   let editorUsedAt = 0;
-  const findFocusedTree = (): ClusterView | undefined => {
-    // The rows of Profiles keep themselves current, and stand for the pages that they open.
-    const leftAt = Math.max(editorUsedAt, profiles.usedAt, findActivePage()?.focusedAt ?? 0);
-    const [last] = [...views].sort((one, other) => other.usedAt - one.usedAt);
-    return last?.isVisible && last.usedAt > leftAt ? last : undefined;
+  const findFocusedSystem = (): System | undefined => {
+    const { lastUse, view } = sidebar;
+    const leftAt = Math.max(editorUsedAt, findActivePage()?.focusedAt ?? 0);
+    return view.visible && lastUse && lastUse.at > leftAt ? findSystem(lastUse.system) : undefined;
   };
   const { Keyboard, Mouse } = TextEditorSelectionChangeKind;
   return [
@@ -35,28 +31,29 @@ export function registerFocusCommands(
     }),
     window.onDidChangeActiveTextEditor((editor) => {
       // A click on a row opens its document, and leaves the focus in the tree.
-      if (editor && !isSelected(findFocusedTree(), editor.document.uri)) editorUsedAt = performance.now();
+      if (editor && !(findFocusedSystem() && isSelected(sidebar, editor.document.uri)))
+        editorUsedAt = performance.now();
     }),
     ...register(services, {
-      refresh: () => refresh(findFocusedTree(), views, services),
-      clearFilter: () => clearFilter(findFocusedTree(), views),
+      refresh: () => refresh(findFocusedSystem(), sidebar, services),
+      clearFilter: () => clearFilter(findFocusedSystem(), sidebar),
     }),
   ];
 }
 
-function isSelected(view: ClusterView | undefined, document: Uri): boolean {
+function isSelected({ selected }: Sidebar, document: Uri): boolean {
   const source = sourceUri(document);
-  return Boolean(source && view?.selected.map(rowId).includes(formatAddress(addressOfUri(source))));
+  return Boolean(source && selected.map(rowId).includes(formatAddress(addressOfUri(source))));
 }
 
 const getTabLabel = (): string => window.tabGroups.activeTabGroup.activeTab?.label ?? "";
 
-async function refresh(tree: ClusterView | undefined, views: readonly ClusterView[], { observer }: Services) {
+async function refresh(system: System | undefined, sidebar: Sidebar, { observer }: Services) {
   const [page, document, label] = [findActivePage(), window.activeTextEditor?.document, getTabLabel()];
   const announce = (name: string) => confirmDone(l10n.t("Refreshing: {0}", name));
-  if (tree) {
-    announce(tree.system.title);
-    tree.refresh();
+  if (system) {
+    announce(system.title);
+    sidebar.refreshSystem(system.id);
   } else if (page) {
     observer.allowRetry();
     if (await page.run("refresh")) announce(label);
@@ -67,23 +64,24 @@ async function refresh(tree: ClusterView | undefined, views: readonly ClusterVie
     await commands.executeCommand(`${SECTION}.refreshDocument`, document.uri);
   } else {
     confirmDone(l10n.t("Refreshing all trees"));
-    for (const view of views) view.refresh();
+    sidebar.refresh();
   }
 }
 
 /** If what has the focus has no filter, the filtered trees are offered. */
-async function clearFilter(tree: ClusterView | undefined, views: readonly ClusterView[]): Promise<void> {
+async function clearFilter(system: System | undefined, sidebar: Sidebar): Promise<void> {
   const announce = (name: string) => confirmDone(l10n.t("Filter cleared: {0}", name));
-  const page = tree ? undefined : findActivePage();
+  const page = system ? undefined : findActivePage();
   if (await page?.run("clearFilter")) return announce(getTabLabel());
-  const items = views.flatMap((view) =>
-    view.tree.filter ? { label: view.system.title, description: escapeMarkup(view.tree.filter), view } : [],
-  );
-  const name = tree?.system.title ?? (page && getTabLabel());
+  const items = systems.flatMap(({ id, title }) => {
+    const filter = sidebar.tree.getFilter(id);
+    return filter ? { label: title, description: escapeMarkup(filter), id } : [];
+  });
+  const name = system?.title ?? (page && getTabLabel());
   if (items.length === 0)
     return void inform(name ? l10n.t("“{0}” has no filter.", name) : l10n.t("No tree has a filter."));
-  const chosen = items.find(({ view }) => view === tree) ?? (await pickOne(items, { title: l10n.t("Clear Filter") }));
+  const chosen = items.find(({ id }) => id === system?.id) ?? (await pickOne(items, { title: l10n.t("Clear Filter") }));
   if (!chosen) return;
-  await chosen.view.setFilter(undefined);
+  await sidebar.setFilter(chosen.id, undefined);
   announce(chosen.label);
 }

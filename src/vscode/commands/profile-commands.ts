@@ -24,8 +24,8 @@ import { loadSetup } from "../setup/load-setup";
 import { offerTest } from "../setup/offer-test";
 import type { OfferLoader } from "../setup/project/offer-loader";
 import type { Setup } from "../setup/setup";
-import { type ClusterView, viewAt } from "../tree/cluster-view";
 import { addressOfRow, type Row } from "../tree/rows";
+import type { Sidebar } from "../tree/sidebar";
 import { addressOfUri, PRESERVE_FOCUS } from "../uris";
 
 /** The commands that open the settings of each origin as JSON. */
@@ -37,7 +37,7 @@ const SETTINGS_FILES: Readonly<Record<Exclude<SettingsScope, "project" | "runnin
 
 /** The commands of profiles and connections. From the palette, they ask for which one. */
 export function profileCommands(
-  views: readonly ClusterView[],
+  sidebar: Sidebar,
   services: Services,
   sent: SentView,
   offer: OfferLoader,
@@ -65,8 +65,7 @@ export function profileCommands(
   const revealAndConnect = (added: readonly Connection[]) => {
     // Not awaited: expanding a row waits for its server.
     for (const connection of added) {
-      const view = viewAt(views, connectionAddress(connection), observer);
-      view?.revealNew(connection).catch((error: unknown) => logError(error, services.log, "warn"));
+      sidebar.revealNew(connection).catch((error: unknown) => logError(error, services.log, "warn"));
       // Its row reports a failure.
       if (mayConnect(connection))
         observer.check(connectionAddress(connection), new AbortController().signal).catch(() => {});
@@ -147,7 +146,7 @@ export function profileCommands(
     },
     allowRelays: async (scope?: unknown) => {
       await (await setup()).allowRelays(typeof scope === "string" ? scope : undefined);
-      for (const view of views) view.refresh();
+      sidebar.refresh();
     },
     openProfilesSetting: async (origin?: SettingsScope) => {
       // These profiles are in no file.
@@ -171,7 +170,7 @@ function deleteSecrets({ secrets, observer }: Services, { id, connections }: Pro
 }
 
 async function pickProfile({ profiles }: Services, target: Target | undefined): Promise<Profile | undefined> {
-  if (target?.type === "profile" || target?.type === "profileConnection") return target.profile;
+  if (target?.type === "profile") return target.profile;
   if (target?.type === "connection" || target?.type === "node") return profiles.byId(addressOfRow(target).profile);
   return pickAmong(await listOrAddConnection(() => profiles.all, l10n.t("There are no profiles yet.")));
 }

@@ -1,45 +1,37 @@
-import { ConfigurationTarget, commands, l10n, type Uri, window, workspace } from "vscode";
+import { ConfigurationTarget, commands, l10n, type Uri, workspace } from "vscode";
 import { isNotRunning } from "../../connections/connection-state";
 import { formatAddress } from "../../core/address";
 import { shown } from "../../core/bytes";
 import { findRemedy } from "../../core/container-remedy";
-import type { Connection } from "../../core/contract/system";
+import type { Connection, System } from "../../core/contract/system";
 import { Failure } from "../../core/failure";
-import { systems } from "../../systems/index";
+import { findSystem, systems } from "../../systems/index";
 import { addressOfTarget, type Command, requireRow } from "../command-kit/command";
 import { copyValue } from "../command-kit/copy-value";
 import { linkTo } from "../links/uri-handler";
 import { copy } from "../notifications";
 import type { Services } from "../services";
-import { SECTION, SINGLE_TREE, settings } from "../settings";
+import { SECTION } from "../settings";
 import { offerTest } from "../setup/offer-test";
 import { buildPageCommand } from "../tree/clicks";
-import { type ClusterView, viewAt } from "../tree/cluster-view";
 import { addressOfRow, connectionOf, type Row } from "../tree/rows";
+import type { Sidebar } from "../tree/sidebar";
 import { openDocument, toUri } from "../uris";
 
-/** The commands in the title of each system's view: `clusterObserver.<system>.<id>`. */
-export function titleCommands(view: ClusterView, { maximized }: Services): Record<string, Command> {
-  const { id, settings: own = [] } = view.system;
+/** The commands that choose which rows of a system are shown: `clusterObserver.<system>.<id>`. */
+export function filterCommands(sidebar: Sidebar, system: System): Record<string, Command> {
+  const { id, settings: own = [] } = system;
   const toggles = own.flatMap(({ name, toggle }) =>
     toggle === undefined ? [] : [[`${id}.${toggle}`, () => toggleSetting(`${id}.${name}`)] as const],
   );
   return {
     ...Object.fromEntries(toggles),
-    [`${id}.refresh`]: () => view.refresh(),
-    [`${id}.filter`]: (row?: Row) => view.askFilter(addressOfTarget(row)),
-    [`${id}.clearFilter`]: () => view.setFilter(undefined),
-    [`${id}.maximize`]: () => (settings.singleTree() ? view.revealSystem(true) : maximized.set(id)),
+    [`${id}.filter`]: (row?: Row) => sidebar.askFilter(system, addressOfTarget(row)),
+    [`${id}.clearFilter`]: () => sidebar.setFilter(id, undefined),
   };
 }
 
-/** The commands of rows, in every view. */
-export function rowCommands(views: readonly ClusterView[], services: Services): Record<string, Command> {
-  const requireView = (row: Row): ClusterView => {
-    const found = viewAt(views, addressOfRow(row), services.observer);
-    if (!found) throw new Error(l10n.t("This row belongs to a profile that no longer exists."));
-    return found;
-  };
+export function rowCommands(sidebar: Sidebar, services: Services): Record<string, Command> {
   const open = async (row: Row) => openDocument(toUri(addressOfRow(row)));
   const onRow: Record<string, (row: Row) => Promise<void> | void> = {
     open,
@@ -47,18 +39,18 @@ export function rowCommands(views: readonly ClusterView[], services: Services): 
     openFolder: async (row: Row) => {
       const page = row.type === "node" && buildPageCommand(row.node);
       if (!page) return;
-      await Promise.all([
-        requireView(row).expand(row),
-        commands.executeCommand(page.command, ...(page.arguments ?? [])),
-      ]);
+      await Promise.all([sidebar.expand(row), commands.executeCommand(page.command, ...(page.arguments ?? []))]);
     },
     openToSide: async (row: Row) => openDocument(toUri(addressOfRow(row)), { preview: false, viewColumn: -2 }),
-    refreshNode: (row: Row) => requireView(row).refresh(row),
-    retry: (row: Row) => requireView(row).refresh(row),
-    loadMore: (row: Row) => requireView(row).tree.branch(row).loadMore(),
-    resume: (row: Row) => requireView(row).tree.branch(row).resume(),
-    pause: (row: Row) => requireView(row).tree.branch(row).pause(),
-    filterOf: (row: Row) => requireView(row).askFilter(),
+    refreshNode: (row: Row) => sidebar.refresh(row),
+    retry: (row: Row) => sidebar.refresh(row),
+    loadMore: (row: Row) => sidebar.tree.branch(row).loadMore(),
+    resume: (row: Row) => sidebar.tree.branch(row).resume(),
+    pause: (row: Row) => sidebar.tree.branch(row).pause(),
+    filterOf: async (row: Row) => {
+      const system = findSystem(connectionOf(row).system);
+      if (system) await sidebar.askFilter(system);
+    },
     copyName: async (row: Row) => {
       if (row.type === "node") await copyName(row.node.name ?? row.node.label);
     },
@@ -73,17 +65,12 @@ export function rowCommands(views: readonly ClusterView[], services: Services): 
       const latest =
         state.state === "failed" && (findRemedy(state.failure.what) || isNotRunning(state)) && state.failure;
       const failure = note.kind === "failure" ? latest || note.failure : gap;
-      if (failure) await offerTest(services, connectionOf(row), failure, () => requireView(row).refresh(row));
+      if (failure) await offerTest(services, connectionOf(row), failure, () => sidebar.refresh(row));
     },
   };
   return {
     ...Object.fromEntries(Object.entries(onRow).map(([id, run]) => [id, (row?: Row) => run(requireRow(row))])),
-    restoreViews: () => services.maximized.set(undefined),
-    showView: () => showView(services),
-    toggleSingleTree: () => toggleSetting(SINGLE_TREE),
-    refreshAll: () => {
-      for (const view of views) view.refresh();
-    },
+    refreshAll: () => sidebar.refresh(),
     copyValue: (target?: Row | Uri) => copyValue(services, target),
   };
 }
@@ -98,41 +85,26 @@ async function toggleSetting(name: string): Promise<void> {
   await configuration.update(name, !configuration.get<boolean>(name), target);
 }
 
-const setContext = (key: string, value: boolean | string) =>
-  commands.executeCommand("setContext", `${SECTION}.${key}`, value);
-
-const hasConnection = (all: readonly Connection[], { id }: { readonly id: string }): boolean =>
-  all.some(({ system }) => system === id);
+const setContext = (key: string, value: boolean) => commands.executeCommand("setContext", `${SECTION}.${key}`, value);
 
 /**
  * Sets the context keys about profiles that package.json uses in `when` clauses. Until then, the welcome texts stay
  * hidden.
  */
-export function setProfileContexts({ observer, profiles, maximized }: Services): void {
+export function setProfileContexts({ observer, profiles }: Services): void {
   const connections = observer.connections();
-  if (!connections.some(({ system }) => system === maximized.system)) void maximized.set(undefined);
-  void setContext("hasSeveralSystems", new Set(connections.map(({ system }) => system)).size > 1);
   const hasProfiles = profiles.all.length + profiles.problems.length > 0;
+  void setContext("hasProfiles", hasProfiles);
   void setContext("noProfiles", !hasProfiles);
   void setContext("hasConnections", connections.length > 0);
   for (const { id, menus } of systems) {
-    void setContext(`${id}.shown`, hasConnection(connections, { id }) && "forConnections");
+    void setContext(
+      `${id}.shown`,
+      connections.some(({ system }) => system === id),
+    );
     for (const { segment, needs } of Object.values(menus?.fixedRows ?? {})) {
       const isSetUp = ({ system, values }: Connection) => system === id && needs && values[needs];
       if (needs) void setContext(`${id}.has.${segment}`, connections.some(isSetUp));
     }
   }
-  // This comes last, so that all views appear at once. `scripts/manifest/views.ts` says why.
-  void setContext("hasProfiles", hasProfiles);
-}
-
-/** Shows a system's view, even if no profile has a connection to that system. */
-async function showView({ observer, maximized }: Services): Promise<void> {
-  if (settings.singleTree()) return commands.executeCommand(`${SECTION}.tree.focus`);
-  const items = systems.map(({ id, title }) => ({ label: title, id }));
-  const chosen = await window.showQuickPick(items, { title: l10n.t("Show View"), ignoreFocusOut: true });
-  if (!chosen) return;
-  await maximized.set(undefined);
-  if (!hasConnection(observer.connections(), chosen)) await setContext(`${chosen.id}.shown`, "byHand");
-  await commands.executeCommand(`${SECTION}.${chosen.id}.focus`);
 }

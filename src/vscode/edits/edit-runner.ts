@@ -27,7 +27,7 @@ import { findSystem } from "../../systems/index";
 import { localize } from "../localize";
 import { type Action, offerWith, report } from "../notifications";
 import type { Services } from "../services";
-import type { ClusterView } from "../tree/cluster-view";
+import type { Sidebar } from "../tree/sidebar";
 import { openDocument, toUri } from "../uris";
 import { allowEditing, ensureEditable } from "./allow-editing";
 import { findRemaining, offerOtherUser } from "./change-user";
@@ -81,7 +81,7 @@ export class EditRunner {
     private readonly running: RunningEdits,
     private readonly copies: UndoCopies,
     private readonly questions: PlanQuestions,
-    private readonly findView: (address: Address) => ClusterView | undefined,
+    private readonly getSidebar: () => Sidebar,
     private readonly openDraft: (edit: Edit, target: Address) => Promise<void>,
     private readonly pages: EditPages,
   ) {
@@ -387,15 +387,13 @@ export class EditRunner {
   }
 
   private refreshViews({ changed, reveal, appended }: EditOutcome): void {
-    for (const [view, own] of Map.groupBy(changed, (address) => this.findView(address))) view?.tree.showEdited(own);
+    const sidebar = this.getSidebar();
+    const shown = sidebar.tree.showEdited(changed);
     for (const address of changed) this.services.documents.refresh(toUri(address));
     this.edited.fire(changed);
     if (appended) this.wrote.fire(appended.map(({ address }) => address));
     // A failure to reveal the new row is not a failure of the edit.
-    if (reveal)
-      void this.findView(reveal)
-        ?.revealWritten(reveal, new AbortController().signal)
-        .catch(() => {});
+    if (reveal) void shown.then(() => sidebar.revealWritten(reveal, new AbortController().signal)).catch(() => {});
   }
 }
 

@@ -11,10 +11,10 @@ import { localize } from "../localize";
 import { confirmDone } from "../notifications";
 import type { FeatureLoader } from "../panels/feature-loader";
 import type { Services } from "../services";
+import { type FavoriteRow, formatPlace } from "../tree/favorite-rows";
 import { addressOfRow, connectionOf, type Row } from "../tree/rows";
 import { openRow } from "../uris";
 import type { Favorites } from "./favorites";
-import { formatPlace } from "./favorites-view";
 
 interface FavoriteHost {
   readonly services: Services;
@@ -40,7 +40,7 @@ export function favoriteCommands(host: FavoriteHost): Record<string, Command> {
       const label = (await window.showInputBox(options))?.trim();
       if (label) await add({ address, label, icon: "search", search });
     },
-    removeFavorite: (favorite: StoredFavorite) => favorites.remove(favorite),
+    removeFavorite: ({ favorite }: FavoriteRow) => favorites.remove(favorite),
     openFavorite: (favorite: StoredFavorite) => open(host, favorite),
     goToFavorite: async () => {
       const items = favorites.all.map((favorite) => ({

@@ -1,12 +1,12 @@
 import type { Command } from "../command-kit/command";
 import { selectTargets } from "../edits/targets";
-import type { ClusterView } from "../tree/cluster-view";
 import { isRow, type Row } from "../tree/rows";
+import type { Sidebar } from "../tree/sidebar";
 import { TRANSFERS } from "./transfer-rows";
 import type { TransferHost } from "./transfers";
 
 /** “Export…”, “Import…” and “Copy To…” of each system. From the palette, they ask for a place. */
-export function transferCommands(views: readonly ClusterView[], host: TransferHost): Record<string, Command> {
+export function transferCommands(sidebar: Sidebar, host: TransferHost): Record<string, Command> {
   const commands = TRANSFERS.map(({ system, id, on, many }): [string, Command] => [
     `${system}.${id}`,
     async (row?: Row, rows?: readonly Row[]) => {
@@ -14,7 +14,7 @@ export function transferCommands(views: readonly ClusterView[], host: TransferHo
       const places = selectTargets({ on, many }, row, selected);
       const meant = row && selected.includes(row) ? selected : [row];
       const hasChildren = meant.some((one) => one?.type === "node" && one.node.expandable);
-      const filter = hasChildren ? views.find((view) => view.system.id === system)?.tree.filter : undefined;
+      const filter = hasChildren ? sidebar.tree.getFilter(system) : undefined;
       await new (await import("./transfers")).Transfers(host, system).run(id, places, filter);
     },
   ]);

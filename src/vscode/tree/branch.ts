@@ -46,6 +46,8 @@ interface Loading {
 /** milliseconds after which the rows below a row are reloaded when it is expanded again */
 const FRESH = 5_000;
 
+const isScanning = ({ coverage }: Page): boolean => coverage.gaps.some(({ state }) => state === "scanning");
+
 /** Loads the rows below one row, at most one page at a time. */
 export class Branch {
   readonly level: Level;
@@ -191,6 +193,19 @@ export class Branch {
     this.wasRequested = false;
     this.scanning = false;
     this.refresh = refresh;
+  }
+
+  /**
+   * Makes the session read this level to the end of its scan. The first part of a scan would remove rows, and
+   * with them what the user has expanded.
+   * @param refresh whether the session first clears its cache
+   */
+  async scanAgain(refresh: boolean, signal: AbortSignal): Promise<void> {
+    const { sessions, visible } = this.context;
+    const read = async (request: Partial<PageRequest>) =>
+      isScanning(await sessions.children(addressOfRow(this.row), { limit: 1, brief: true, ...request }, signal));
+    let hasMore = await read({ refresh });
+    while (hasMore && this.open && visible()) hasMore = await read({ resume: true });
   }
 
   async loadMore(): Promise<void> {

@@ -2,15 +2,16 @@ import {
   type CancellationToken,
   type Disposable,
   EventEmitter,
-  type TreeDataProvider,
+  type Memento,
   type TreeItem,
   TreeItemCollapsibleState,
 } from "vscode";
 import type { ServerEvent } from "../../connections/connection-state";
 import { type Address, connectionAddress, containsAddress, formatAddress, toParentAddress } from "../../core/address";
+import { getOrCreate } from "../../core/collections/group-by";
 import { Listeners } from "../../core/collections/listeners";
 import { same } from "../../core/collections/same";
-import type { Connection, Node, System } from "../../core/contract/system";
+import type { Connection, Node } from "../../core/contract/system";
 import { systemClock } from "../../core/deadline";
 import { nothingAt } from "../../core/failure";
 import type { Profiles } from "../../observer/profiles";
@@ -22,7 +23,7 @@ import { AutoExpansion } from "./auto-expansion";
 import { addBadge } from "./badge-decorations";
 import type { Badges } from "./badges";
 import { Branch } from "./branch";
-import type { ExpandedRows } from "./expanded-rows";
+import { ExpandedRows } from "./expanded-rows";
 import { buildTooltip, buildTreeItem, type ConnectionLook } from "./items";
 import { LiveRows, type StaleRows } from "./live-rows";
 import { LostChildren } from "./lost-children";
@@ -34,6 +35,7 @@ import {
   type Extra,
   isParent,
   isWithin,
+  type NodeRow,
   type Overlay,
   type ParentRow,
   type Row,
@@ -41,21 +43,30 @@ import {
   toNode,
 } from "./rows";
 
-/** The data of a system's view: its connections, and the rows that their sessions return, page by page. */
-export class ClusterTree implements TreeDataProvider<Row>, Disposable {
+/** Each item that is updated in place costs requests of its own. */
+const MAX_UPDATED_ITEMS = 100;
+
+/** The connections of all systems, and the rows that their sessions return, page by page. */
+export class ClusterTree implements Disposable {
   private readonly changed = new EventEmitter<Row | Row[] | undefined>();
-  readonly onDidChangeTreeData = this.changed.event;
+  readonly onDidChange = this.changed.event;
   private readonly connections = new Map<string, ConnectionRow>();
   private readonly branches = new Map<ParentRow, Branch>();
   /** the connections that the window started with */
   private readonly initial: ReadonlySet<Connection>;
-  private visible = true;
-  /** The IDs of the profiles whose rows are collapsed in the single tree. */
+  private visible = false;
+  /** The IDs of the profiles whose rows are collapsed. */
   private readonly collapsedProfiles = new Set<string>();
   /** number of running calls of `withoutRepaint` */
   private revealing = 0;
   private readonly afterReveal: (() => void)[] = [];
-  private filterText: string | undefined;
+  /** by the ID of the system */
+  private readonly filters = new Map<string, string | undefined>();
+  /** by the ID of the system */
+  private readonly expandedRows = new Map<string, ExpandedRows>();
+  private readonly closing = new AbortController();
+  /** Settles when the rows show the last edit. */
+  editShown: Promise<void> = Promise.resolve();
   /** the overlay last shown for each row */
   private readonly shownExtras = new WeakMap<Row, Extra>();
   private readonly connected = new WeakSet<ConnectionRow>();
@@ -72,18 +83,18 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
   /** rows that `withoutRepaint` has kept from being repainted */
   private readonly delayed = new Set<Row>();
   private selection: ReadonlySet<Row> = new Set();
-  stale: StaleRows | undefined;
+  stale: readonly StaleRows[] = [];
   private readonly ageListeners = new Listeners();
   readonly onDidChangeAge = this.ageListeners.add;
   private readonly stopListening: readonly (() => void)[];
 
+  /** @param overlays by the ID of the system */
   constructor(
-    private readonly system: System,
     private readonly sessions: Sessions,
     private readonly profiles: Profiles,
-    private readonly overlay: Overlay,
+    private readonly overlays: ReadonlyMap<string, Overlay>,
     private readonly badges: Badges,
-    private readonly expandedRows: ExpandedRows,
+    private readonly memento: Pick<Memento, "get" | "update">,
   ) {
     this.live = new LiveRows({
       clock: systemClock,
@@ -114,22 +125,22 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     this.stopListening = [
       sessions.onDidChangeState(repaintConnection),
       sessions.onServerEvent((event) => void this.followServer(event)),
-      overlay.onDidChange(() => this.repaint()),
+      ...[...overlays.values()].map((overlay) => overlay.onDidChange(() => this.repaint())),
     ];
   }
 
-  get filter(): string | undefined {
-    return this.filterText;
+  getFilter(system: string): string | undefined {
+    return this.filters.get(system);
   }
 
-  set filter(filter: string | undefined) {
-    this.filterText = filter?.trim() || undefined;
+  setFilter(system: string, filter: string | undefined): void {
+    this.filters.set(system, filter?.trim() || undefined);
     this.autoExpansion.reset();
-    this.expire(undefined, false);
+    this.expireSystem(system, false);
   }
 
   getTreeItem(row: Row): TreeItem {
-    const extra = isParent(row) ? this.overlay.of(toNode(row)) : undefined;
+    const extra = this.findExtra(row);
     if (extra) this.shownExtras.set(row, extra);
     else this.shownExtras.delete(row);
     this.ages.painted(row);
@@ -141,17 +152,27 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     if (item.collapsibleState && (this.wasExpanded(row) || this.autoExpansion.isExpanded(row)))
       item.collapsibleState = TreeItemCollapsibleState.Expanded;
     if (item.id) item.id += this.autoExpansion.getIdSuffix(row);
+    item.contextValue += ` system:${connectionOf(row).system}`;
     return item;
   }
 
+  private findExtra(row: Row): Extra | undefined {
+    return isParent(row) ? this.overlays.get(connectionOf(row).system)?.of(toNode(row)) : undefined;
+  }
+
+  private getExpandedRows(row: Row): ExpandedRows {
+    const { system } = connectionOf(row);
+    return getOrCreate(this.expandedRows, system, () => new ExpandedRows(this.memento, system));
+  }
+
   /** Whether the user has left a row expanded. VS Code forgets that when it repaints a collapsed row above it. */
-  wasExpanded(row: Row): boolean {
+  private wasExpanded(row: Row): boolean {
     return (isParent(row) && this.branches.get(row)?.unfolded) || this.isRestored(row);
   }
 
   /** Whether a row starts expanded because it was before the reload. */
   private isRestored(row: Row): boolean {
-    if (!this.expandedRows.wasExpanded(rowId(row))) return false;
+    if (!this.getExpandedRows(row).wasExpanded(rowId(row))) return false;
     const connection = connectionOf(row);
     if (!this.initial.has(connection) || this.isProduction(connection)) return false;
     return row.type !== "connection" || this.mayExpandUnasked(connection);
@@ -161,12 +182,7 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     return this.profiles.byId(profile.id)?.production ?? false;
   }
 
-  getParent(row: Row): Row | undefined {
-    return row.type === "connection" ? undefined : row.parent;
-  }
-
-  async getChildren(row?: Row): Promise<Row[]> {
-    if (!row) return this.roots();
+  async getChildren(row: Row): Promise<Row[]> {
     if (!isParent(row)) return [];
     this.lostChildren.requested(row);
     const branch = this.branch(row);
@@ -181,15 +197,10 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
 
   async resolveTreeItem(item: TreeItem, row: Row, token: CancellationToken): Promise<TreeItem> {
     this.ages.setTooltip(row);
-    this.keepInPlace(row);
-    if (row.type !== "note")
-      item.tooltip = await buildTooltip(row, this.sessions, toAbortSignal(token), (node) => this.overlay.facts(node));
-    return item;
-  }
-
-  /** Briefly delays the updates that could move the row under the pointer, which may be another system's. */
-  keepInPlace(row: Row): void {
     this.live.setTooltip(row);
+    const listFacts = (node: Node) => this.overlays.get(connectionOf(row).system)?.facts(node) ?? [];
+    if (row.type !== "note") item.tooltip = await buildTooltip(row, this.sessions, toAbortSignal(token), listFacts);
+    return item;
   }
 
   setVisible(visible: boolean): void {
@@ -207,16 +218,12 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     this.setVisible(this.visible);
   }
 
-  /** Each layout has its own expanded rows. After a repaint, VS Code asks for the children of those in the new one. */
-  changeLayout(): void {
-    this.collapsedProfiles.clear();
-    for (const branch of this.branches.values()) branch.collapsed();
-    this.reportExpanded();
-    this.changed.fire(undefined);
+  isProfileInSight(id: string): boolean {
+    return this.visible && !this.collapsedProfiles.has(id);
   }
 
   private isInSight(row: Row): boolean {
-    return this.visible && !this.collapsedProfiles.has(connectionOf(row).profile.id);
+    return this.isProfileInSight(connectionOf(row).profile.id);
   }
 
   expanded(row: Row): void {
@@ -227,7 +234,7 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
   }
 
   private storeExpanded(row: Row): void {
-    if (!this.isProduction(connectionOf(row))) this.expandedRows.add(listPathIds(row));
+    if (!this.isProduction(connectionOf(row))) this.getExpandedRows(row).add(listPathIds(row));
   }
 
   private expandsByItself(row: ParentRow): boolean {
@@ -243,7 +250,7 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
 
   collapsed(row: Row): void {
     if (isParent(row)) this.branches.get(row)?.collapsed();
-    this.expandedRows.delete(rowId(row));
+    this.getExpandedRows(row).delete(rowId(row));
     this.autoExpansion.collapsed(row);
     this.reportExpanded();
   }
@@ -265,12 +272,20 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     this.changed.fire(top);
   }
 
+  reloadSystem(system: string): void {
+    this.expireSystem(system, true);
+  }
+
   /** Reloads the rows of these addresses and their siblings. */
   reloadAt(addresses: readonly Address[]): void {
+    for (const { row } of this.listBranchesAt(addresses)) this.expire(row, true);
+  }
+
+  private listBranchesAt(addresses: readonly Address[]): Branch[] {
     const wanted = new Set(
       addresses.flatMap((address) => [address, toParentAddress(address) ?? address]).map(formatAddress),
     );
-    for (const row of [...this.branches.keys()]) if (wanted.has(rowId(row))) this.expire(row, true);
+    return [...this.branches.values()].filter(({ row }) => wanted.has(rowId(row)));
   }
 
   /** Reloads what was replaced. After an outage, it reloads the rows that follow the server, and those that have failed. */
@@ -290,10 +305,47 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
   }
 
   /** Shows the result of an edit, also in the counts of the rows above it. */
-  showEdited(addresses: readonly Address[]): void {
-    this.reloadAt(addresses);
+  showEdited(addresses: readonly Address[]): Promise<void> {
+    this.editShown = this.updateEdited(addresses);
+    return this.editShown;
+  }
+
+  /** Items that still exist are updated in place. After any other edit, their levels are listed again. */
+  private async updateEdited(addresses: readonly Address[]): Promise<void> {
+    const items = this.findEditedItems(addresses);
+    if (items && (await this.live.updateItems(items))) return;
+    const rows = this.listBranchesAt(addresses).map(({ row }) => row);
+    const tops = rows.filter((row) => !rows.some((other) => other !== row && isWithin(row, other)));
+    await Promise.all(tops.map((top) => this.listAgain(top, rows)));
     const notReloaded = [...this.shownRows()].filter((row) => row.type === "node" && this.branch(row.parent).readAt);
     void this.live.updateAbove(notReloaded, addresses);
+  }
+
+  /** The rows of the edited items. Undefined unless each address is that of a shown item, or is above or inside one. */
+  private findEditedItems(addresses: readonly Address[]): NodeRow[] | undefined {
+    if (addresses.length > MAX_UPDATED_ITEMS) return undefined;
+    const ids = new Set(addresses.map(formatAddress));
+    const items = [...this.shownRows()]
+      .filter((row) => row.type === "node")
+      .filter((row) => !row.node.expandable && ids.has(rowId(row)));
+    const isCovered = (edited: Address) =>
+      items.some(({ node }) => containsAddress(edited, node.address) || containsAddress(node.address, edited));
+    return addresses.every(isCovered) ? items : undefined;
+  }
+
+  /** Reloads a row and what is below it. The old rows stay until the scans of the edited levels have ended. */
+  private async listAgain(top: ParentRow, edited: readonly ParentRow[]): Promise<void> {
+    const keepsRows = (row: ParentRow) =>
+      this.isInSight(row) && this.isVisiblyExpanded(row) && !this.branch(row).level.scanning;
+    const scanned = keepsRows(top) ? edited.filter((row) => isWithin(row, top) && keepsRows(row)) : [];
+    // The listing that follows shows a failure.
+    for (const row of scanned)
+      await this.branches
+        .get(row)
+        ?.scanAgain(row === top, this.closing.signal)
+        .catch(() => {});
+    await this.waitForReveal();
+    if (this.branches.has(top)) this.expire(top, scanned.length === 0);
   }
 
   /** Updates the rows of these places' connections now, or as soon as they are visible. */
@@ -369,7 +421,7 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     }
   }
 
-  /** Resolves when no row is being revealed, for repaints of the rows above this tree. */
+  /** Resolves when no row is being revealed. */
   async waitForReveal(): Promise<void> {
     if (this.revealing) await new Promise<void>((resolve) => this.afterReveal.push(resolve));
   }
@@ -383,6 +435,13 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     this.changed.fire(parent);
   }
 
+  private expireSystem(system: string, refresh: boolean): void {
+    const roots = this.roots(system);
+    for (const [row, branch] of this.branches)
+      if (connectionOf(row).system === system) branch.expire(refresh && row.type === "connection");
+    if (roots.length) this.changed.fire(roots);
+  }
+
   private connectionRow(address: Address): ParentRow {
     this.roots();
     const row = this.connections.get(formatAddress({ ...address, path: [] }));
@@ -390,32 +449,27 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     return row;
   }
 
-  roots(): ConnectionRow[] {
-    const rows = this.sessions
-      .connections()
-      .filter((connection) => connection.system === this.system.id)
-      .map((connection): ConnectionRow => {
-        const id = formatAddress(connectionAddress(connection));
-        const known = this.connections.get(id);
-        if (known && known.connection === connection) return known;
-        const row: ConnectionRow = { type: "connection", connection };
-        this.connections.set(id, row);
-        return row;
-      });
+  /** The rows of all connections, or of those to one system. */
+  roots(system?: string): ConnectionRow[] {
+    const rows = this.sessions.connections().map((connection): ConnectionRow => {
+      const id = formatAddress(connectionAddress(connection));
+      const known = this.connections.get(id);
+      if (known && known.connection === connection) return known;
+      const row: ConnectionRow = { type: "connection", connection };
+      this.connections.set(id, row);
+      return row;
+    });
     const kept = new Set(rows);
     for (const [id, row] of this.connections) if (!kept.has(row)) this.connections.delete(id);
     for (const row of this.branches.keys()) if (row.type === "connection" && !kept.has(row)) this.drop(row);
-    return rows;
+    return system === undefined ? rows : rows.filter(({ connection }) => connection.system === system);
   }
 
   private look(connection: Connection): ConnectionLook {
-    const { profile, name, system } = connection;
-    const known = this.profiles.byId(profile.id);
+    const known = this.profiles.byId(connection.profile.id);
     return {
-      // The single tree has no title for each system, which would name it and its filter.
-      ...(settings.singleTree()
-        ? { label: connectionLabel(connection), filter: this.filterText }
-        : { label: name === system ? profile.name : `${profile.name} › ${name}` }),
+      label: connectionLabel(connection),
+      filter: this.getFilter(connection.system),
       state: this.sessions.state(connection),
       color: known?.color,
       production: known?.production ?? false,
@@ -424,14 +478,20 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     };
   }
 
+  /** Among several connections, the rows of one would push the others out of sight. */
   private isExpandedAlone(connection: Connection): boolean {
-    return this.connections.size === 1 && this.initial.has(connection) && this.mayExpandUnasked(connection);
+    return this.connections.size === 1 && this.opensByItself(connection);
   }
 
-  /** The connections that this tree opens without a click, as soon as its own view shows it. */
+  private opensByItself(connection: Connection): boolean {
+    const isOnlyOne = this.sessions.connections().filter(({ system }) => system === connection.system).length === 1;
+    return isOnlyOne && this.initial.has(connection) && this.mayExpandUnasked(connection);
+  }
+
+  /** The connections that are opened without a click, as soon as their rows are visible. */
   listSelfOpening(): Connection[] {
     return this.roots().flatMap((row) =>
-      this.isExpandedAlone(row.connection) || this.isRestored(row) ? row.connection : [],
+      this.opensByItself(row.connection) || this.isRestored(row) ? row.connection : [],
     );
   }
 
@@ -447,11 +507,11 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     if (known) return known;
     const branch = new Branch(parent, {
       sessions: this.sessions,
-      filter: () => this.filterText,
+      filter: () => this.getFilter(connectionOf(parent).system),
       pageSize: settings.pageSize,
       isFollowed: () => this.live.isFollowing(connectionOf(parent)),
       isInUse: (child) => this.selection.has(child) || Boolean(this.branches.get(child)?.unfolded),
-      listRestored: () => this.expandedRows.listRestored(),
+      listRestored: () => this.getExpandedRows(parent).listRestored(),
       matched: (rows) => {
         for (const match of rows) this.autoExpansion.addMatch(match, this.isVisiblyExpanded(match));
       },
@@ -492,7 +552,8 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     const rows = this.listShownBranches()
       .map(({ row }) => row)
       .filter((row) => row.type === "node" || this.hasConnected(row));
-    this.overlay.seen(rows.map(toNode));
+    for (const [system, overlay] of this.overlays)
+      overlay.seen(rows.filter((row) => connectionOf(row).system === system).map(toNode));
     this.live.setShown(rows.filter((row) => row.type === "connection"));
   }
 
@@ -519,8 +580,7 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
   /** Repaints the delayed rows and those whose overlay has changed, without a request to the server. */
   private repaint(): void {
     if (this.revealing) return;
-    const isStale = (row: Row): boolean =>
-      isParent(row) && !same(this.shownExtras.get(row), this.overlay.of(toNode(row)));
+    const isStale = (row: Row): boolean => !same(this.shownExtras.get(row), this.findExtra(row));
     const rows = [...this.delayed, ...[...this.shownRows()].filter(isStale)];
     this.delayed.clear();
     if (rows.length) this.changed.fire(rows);
@@ -537,7 +597,8 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     this.live.dispose();
     this.lostChildren.dispose();
     for (const stop of this.stopListening) stop();
-    this.overlay.seen([]);
+    this.closing.abort();
+    for (const overlay of this.overlays.values()) overlay.seen([]);
     for (const branch of this.branches.values()) branch.stop();
     this.branches.clear();
     this.changed.dispose();

@@ -17,7 +17,6 @@ import { toThemeColorId } from "../theme-color";
 import { supportsChildIds } from "./child-ids";
 import { buildClick } from "./clicks";
 import { buildContextValue } from "./context-value";
-import type { StaleRows } from "./live-rows";
 import { readableName } from "./readable-name";
 import {
   addressOfRow,
@@ -103,7 +102,7 @@ interface ConnectionVerdict {
 }
 
 /** What an overlay says about a connection. Unless it is an error, a failed connection has its own, shorter words. */
-export function connectionVerdict(
+function connectionVerdict(
   { state }: ConnectionState,
   { detail: [health, ...notes] = [], icon, tone }: Extra = {},
 ): ConnectionVerdict {
@@ -118,7 +117,7 @@ export function connectionVerdict(
 }
 
 /** The colour stands for the profile, a lock for production, a warning for a failure. */
-export function connectionIcon({ state, color, production }: Omit<ConnectionLook, "label" | "endpoint">): ThemeIcon {
+function connectionIcon({ state, color, production }: Omit<ConnectionLook, "label" | "endpoint">): ThemeIcon {
   if (isNotRunning(state))
     return new ThemeIcon(getPausedContainers(state) ? "debug-pause" : "debug-disconnect", new ThemeColor(TONES.muted));
   if (state.state === "failed") return new ThemeIcon("warning", new ThemeColor("list.errorForeground"));
@@ -146,9 +145,6 @@ function nodeItem(node: Node, connection: Connection, extra: Extra = {}): TreeIt
 }
 
 /** For the title of a view. */
-export const formatAge = (stale: StaleRows | undefined): string =>
-  stale ? localize(text("{0}: read {1} ago", stale.name, duration(stale.age))) : "";
-
 function noteItem(row: NoteRow, connection: ConnectionLook): TreeItem {
   const { label, icon, command, tooltip, color, title } = outageLook(row.note, connection) ?? noteLook(row.note);
   const item = new TreeItem(label, TreeItemCollapsibleState.None);
@@ -260,7 +256,7 @@ function partialLook(partial: Extract<Note, { kind: "partial" }>["partial"]): No
 }
 
 /** The state of a connection in a word or two. The tooltip has the full explanation. */
-export function stateWords(state: ConnectionState): string {
+function stateWords(state: ConnectionState): string {
   switch (state.state) {
     case "closed":
       return l10n.t("not connected");
@@ -367,7 +363,7 @@ const escaped = (text: string): string =>
 export const wrappable = (text: string): string =>
   new MarkdownString().appendText(text).value.replace(/(?<=[^;\s])&nbsp;(?=[^&\s])/g, " ");
 
-export function failureTooltip(failure: Failure): MarkdownString {
+function failureTooltip(failure: Failure): MarkdownString {
   const markdown = new MarkdownString();
   for (const part of [failure.what, failure.why, failure.fix]) {
     if (part) markdown.appendMarkdown(`${wrappable(localize(part))}\n\n`);

@@ -27,10 +27,9 @@ export const STALE_MS = 20_000;
 /** Milliseconds for which a tooltip delays the repaint that would close it, or move its row. */
 export const TOOLTIP_DELAY_MS = 5_000;
 
-/** The oldest of some visible rows. */
+/** The oldest visible rows of a connection. */
 export interface StaleRows {
-  /** the name of their profile */
-  readonly name: string;
+  readonly connection: Connection;
   /** milliseconds since they were read */
   readonly age: number;
 }
@@ -43,13 +42,13 @@ interface LiveContext {
   listBranches(): readonly Branch[];
   /** whether the settings let the tree follow this connection */
   mayFollow(connection: Connection): boolean;
-  /** whether the setting is "never". No row then appears unasked, so the age is in the view's title */
+  /** whether the setting is "never". No row then appears unasked, so the age is in the Overview row */
   isOff(): boolean;
   repaint(rows: readonly Row[]): void;
-  showAge(stale: StaleRows | undefined): void;
+  showAge(stale: readonly StaleRows[]): void;
 }
 
-/** Keeps the visible rows of one tree up to date, or else says how old they are. */
+/** Keeps the visible rows of the tree up to date, or else says how old they are. */
 export class LiveRows {
   readonly budget: PaintBudget;
   private readonly followers = new Map<ConnectionRow, Follower>();
@@ -101,6 +100,22 @@ export class LiveRows {
     this.paint();
   }
 
+  /** Reads these rows again. Returns false if one is gone, or cannot be read. */
+  async updateItems(rows: readonly NodeRow[]): Promise<boolean> {
+    const { sessions } = this.context;
+    const nodes = await Promise.all(
+      rows.map(({ node }) => sessions.find(node.address, this.closing.signal).catch(() => undefined)),
+    );
+    for (const [index, row] of rows.entries()) {
+      const node = nodes[index];
+      if (node) this.changes.setNode(row, keepJoined(row, node));
+    }
+    // The user expects this change, so no tooltip delays it.
+    this.setTooltip();
+    this.paint();
+    return !nodes.includes(undefined);
+  }
+
   /** Further tooltips do not prolong a delay. @param row absent: no tooltip is open */
   setTooltip(row?: Row): void {
     if (row && this.isDelayed) return;
@@ -109,19 +124,19 @@ export class LiveRows {
     if (this.isDelayed) this.paint();
   }
 
-  /** Updates the age in the view's title. */
   private showAge(): void {
     const { context } = this;
-    context.showAge(context.isOff() ? this.findOldest(context.listBranches()) : undefined);
+    const groups = Map.groupBy(context.isOff() ? context.listBranches() : [], ({ row }) => connectionOf(row));
+    context.showAge(
+      [...groups].flatMap(([connection, branches]) => {
+        const age = this.getMaxAge(branches);
+        return age ? { connection, age } : [];
+      }),
+    );
   }
 
-  private findOldest(branches: readonly Branch[]): StaleRows | undefined {
-    let oldest: StaleRows | undefined;
-    for (const branch of branches) {
-      const age = this.getAge(branch);
-      if (age && age > (oldest?.age ?? 0)) oldest = { name: connectionOf(branch.row).profile.name, age };
-    }
-    return oldest;
+  private getMaxAge(branches: readonly Branch[]): number | undefined {
+    return Math.max(0, ...branches.map((branch) => this.getAge(branch) ?? 0)) || undefined;
   }
 
   private isLive({ row }: Branch): boolean {
@@ -176,7 +191,7 @@ export class LiveRows {
       const hasNote = branch.row.type === "connection" && !this.context.isOff();
       return hasNote ? branches.filter(({ row }) => isWithin(row, branch.row)) : [];
     };
-    for (const branch of branches) branch.level.setAge(this.findOldest(listCovered(branch))?.age, this.changes);
+    for (const branch of branches) branch.level.setAge(this.getMaxAge(listCovered(branch)), this.changes);
     this.showAge();
     this.paint();
   }

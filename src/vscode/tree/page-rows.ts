@@ -1,19 +1,20 @@
-import { l10n, ThemeColor, ThemeIcon, TreeItem } from "vscode";
+import { l10n, MarkdownString, ThemeColor, ThemeIcon, TreeItem } from "vscode";
 import type { Profile } from "../../connections/profile";
 import { connectionAddress } from "../../core/address";
 import { same } from "../../core/collections/same";
 import type { Connection } from "../../core/contract/system";
-import { text } from "../../core/text";
+import { duration, type Text, text } from "../../core/text";
 import { overview } from "../../features/features";
-import type { TroubleSummary } from "../../features/trouble/summary";
-import { findSystem, offering } from "../../systems/index";
+import type { TroubleSummary, TroubleTopic } from "../../features/trouble/summary";
+import { connectionLabel, findSystem, offering } from "../../systems/index";
+import { localize, localizeAll } from "../localize";
+import { SECTION } from "../settings";
 import { toThemeColorId } from "../theme-color";
-import type { ClusterView } from "./cluster-view";
-import { formatAge } from "./items";
-import { buildOverviewCommand } from "./overview-row";
-import { profileItem } from "./profiles-view";
+import type { ClusterTree } from "./cluster-tree";
+import { TONES, wrappable } from "./items";
+import { buildOverviewCommand, profileItem } from "./profile-rows";
 import type { TreeServices } from "./tree-services";
-import { buildTroubleItem, type TroubleRows } from "./trouble-rows";
+import type { TroubleChecks } from "./trouble-checks";
 
 /** A row that opens a page of a whole profile. Commands take it for the profile's own row. */
 export interface PageLinkRow {
@@ -29,7 +30,7 @@ export const isPageLinkRow = (row: object): row is PageLinkRow => "content" in r
 const listTopics = (contents: readonly PageContent[]) => contents.map(({ topic }) => topic);
 
 /**
- * The rows Overview, Consumer Lag, Jobs and Locks of the single tree. They are there before anything is
+ * The rows Overview, Consumer Lag, Jobs and Locks of each profile. They are there before anything is
  * connected, so that the rows below them do not move.
  */
 export class PageRows {
@@ -38,8 +39,8 @@ export class PageRows {
 
   constructor(
     private readonly services: TreeServices,
-    private readonly views: readonly ClusterView[],
-    private readonly trouble: TroubleRows,
+    private readonly tree: ClusterTree,
+    private readonly trouble: TroubleChecks,
   ) {}
 
   list(profile: Profile): readonly PageLinkRow[] {
@@ -70,29 +71,32 @@ export class PageRows {
 
   private listContents(profile: Profile): PageContent[] {
     // VS Code does not show the description of a view that is alone in the sidebar.
-    const ages = this.views.flatMap(({ system, tree: { stale } }) =>
-      stale?.name === profile.name ? formatAge({ ...stale, name: system.title }) : [],
-    );
-    const summaries = [this.summarize(profile, "lag"), this.summarizeJobs(profile), this.summarize(profile, "locks")];
+    const ages = this.tree.stale
+      .filter(({ connection }) => connection.profile.id === profile.id)
+      .map(({ connection, age }) => localize(text("{0}: read {1} ago", connectionLabel(connection), duration(age))));
+    const checked = this.trouble.summarize(profile);
+    const find = (topic: TroubleTopic) => checked.find((summary) => summary.topic === topic);
+    const summaries = [
+      this.summarize(profile, "lag", find("lag")),
+      this.summarizeJobs(profile, find("jobs")),
+      this.summarize(profile, "locks", find("locks")),
+    ];
     return [{ topic: "overview", ages }, ...summaries.filter((summary) => summary !== undefined)];
   }
 
   /** Most servers have no job queues, so the row says nothing until one is found. */
-  private summarizeJobs(profile: Profile): TroubleSummary | undefined {
+  private summarizeJobs(profile: Profile, found?: TroubleSummary): TroubleSummary | undefined {
     const usual = profile.connections.find(({ system }) => findSystem(system)?.offers?.lag?.kinds.includes("jobs"));
     if (!usual) return undefined;
     const target = { connection: connectionAddress(usual) };
-    return (
-      this.trouble.findSummary(profile, "jobs") ?? { topic: "jobs", level: "unknown", words: [], gaps: [], target }
-    );
+    return found ?? { topic: "jobs", level: "unknown", words: [], gaps: [], target };
   }
 
   /** Undefined if no connection of the profile has that page. */
-  private summarize(profile: Profile, topic: "lag" | "locks"): TroubleSummary | undefined {
+  private summarize(profile: Profile, topic: "lag" | "locks", found?: TroubleSummary): TroubleSummary | undefined {
     const usual = findUsualConnection(profile, topic);
     if (!usual) return undefined;
     const target = { connection: connectionAddress(usual) };
-    const found = this.trouble.findSummary(profile, topic);
     if (!found) return { topic, level: "unknown", words: [text("not checked")], gaps: [], target };
     // “kafka not checked” leads to Kafka, and not to the Redis that happens to be open.
     const isCalm = found.target.id === undefined && !found.target.trace;
@@ -117,4 +121,33 @@ export class PageRows {
 function findUsualConnection({ connections }: Profile, topic: "lag" | "locks"): Connection | undefined {
   const all = offering(topic, connections);
   return all.find(({ system }) => topic !== "lag" || !findSystem(system)?.offers?.lag?.subject) ?? all[0];
+}
+
+const TOPICS: Readonly<Record<TroubleTopic, { readonly label: Text; readonly icon: string }>> = {
+  lag: { label: text("Consumer Lag"), icon: "graph-line" },
+  jobs: { label: text("Jobs"), icon: "checklist" },
+  locks: { label: text("Locks"), icon: "lock" },
+};
+
+/** The most gaps that a tooltip lists. The panel has the rest. */
+const MAX_GAPS = 5;
+
+function buildTroubleItem({ topic, level, words, gaps, target }: TroubleSummary): TreeItem {
+  const item = new TreeItem(localize(TOPICS[topic].label));
+  item.description = localizeAll(words);
+  item.iconPath = buildLevelIcon(level, TOPICS[topic].icon);
+  const parts = [item.label, item.description].filter(Boolean);
+  const lines = [parts.join(" · "), ...gaps.slice(0, MAX_GAPS).map((gap) => localize(gap))];
+  item.tooltip = new MarkdownString(lines.map(wrappable).join("\n\n"));
+  item.contextValue = "trouble";
+  item.command = { command: `${SECTION}.showTrouble`, title: l10n.t("Open"), arguments: [topic, target] };
+  item.accessibilityInformation = { label: parts.join(", ") };
+  return item;
+}
+
+/** @param icon is shown while there is no trouble */
+function buildLevelIcon(level: TroubleSummary["level"], icon: string): ThemeIcon {
+  return level === "ok" || level === "unknown"
+    ? new ThemeIcon(icon, level === "unknown" ? new ThemeColor(TONES.muted) : undefined)
+    : new ThemeIcon(level, new ThemeColor(level === "info" ? "editorInfo.foreground" : TONES[level]));
 }

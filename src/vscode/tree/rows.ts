@@ -41,7 +41,7 @@ export type Note =
   | { readonly kind: "stale"; readonly age: number }
   | { readonly kind: "empty"; readonly filter?: string };
 
-/** Whether a row belongs to a system's tree. The single tree also has rows for profiles and pages. */
+/** Whether a row belongs to a connection. The sidebar also has rows for favorites, profiles and pages. */
 export const isRow = (row: { readonly type: string }): row is Row => ["connection", "node", "note"].includes(row.type);
 
 export const isParent = (row: Row): row is ParentRow => row.type !== "note";

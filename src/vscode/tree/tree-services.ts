@@ -2,7 +2,6 @@ import type { LogOutputChannel } from "vscode";
 import type { Address } from "../../core/address";
 import type { Observer } from "../../observer/observer";
 import type { Badges } from "./badges";
-import type { MaximizedView } from "./maximized-view";
 import type { MenuRows } from "./menu-rows";
 
 /** The part of the extension's `Services` that the trees use. */
@@ -12,7 +11,6 @@ export interface TreeServices {
   readonly profiles: Observer["profiles"];
   readonly badges: Badges;
   readonly menuRows: MenuRows;
-  readonly maximized: MaximizedView;
   /** The open documents, which are read again when the user refreshes or selects their rows. */
   readonly documents: {
     refreshAt(address: Address): void;

@@ -98,7 +98,7 @@ async function openTree(names: string, mayFollow = true) {
     isOff: () => !mayFollow,
     mayFollow: () => mayFollow,
     repaint: (rows) => view.repainted.push(...rows.map(nameOf)),
-    showAge: (stale) => Object.assign(view, { age: stale?.age }),
+    showAge: (stale) => Object.assign(view, { age: stale[0]?.age }),
   });
   const show = (isVisible: boolean) => {
     view.isVisible = isVisible;

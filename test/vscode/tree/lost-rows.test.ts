@@ -16,6 +16,6 @@ describe("the rows of a command", () => {
   it("are not lost in a call from the palette, a program, an editor or a view's title", () => {
     for (const args of [[], [undefined], [undefined, { groupId: 1 }], [ROW, undefined], [ROW, [ROW, ROW]]])
       assert.equal(hasLostRow(menus, COMPARE, args), false);
-    assert.equal(hasLostRow(menus, "clusterObserver.redis.goToKey", [undefined, undefined]), false);
+    assert.equal(hasLostRow(menus, "clusterObserver.addConnection", [undefined, undefined]), false);
   });
 });

@@ -1,7 +1,6 @@
-import { type Disposable, workspace } from "vscode";
+import { type Disposable, type TreeView, workspace } from "vscode";
 import { logError } from "../../notifications";
 import type { Services } from "../../services";
-import type { Pane } from "../../tree/profiles-view";
 import type { RunningContainers } from "../containers/running-containers";
 import type { OfferView } from "./offer-view";
 
@@ -12,14 +11,13 @@ export class OfferLoader implements Disposable {
   private running: Promise<RunningContainers> | undefined;
   private isDisposed = false;
 
-  /** @param panes the views of which one is at the top of the sidebar */
   constructor(
     private readonly services: Services,
-    private readonly panes: readonly Pane[],
+    private readonly sidebar: Pick<TreeView<unknown>, "visible" | "onDidChangeVisibility">,
   ) {
     const update = () => void this.update().catch((error: unknown) => logError(error, services.log, "warn"));
     this.subscriptions = [
-      ...panes.map((pane) => pane.onDidChangeVisibility(update)),
+      sidebar.onDidChangeVisibility(update),
       workspace.onDidGrantWorkspaceTrust(update),
       workspace.onDidChangeWorkspaceFolders(update),
     ];
@@ -29,7 +27,8 @@ export class OfferLoader implements Disposable {
   load(): Promise<OfferView> {
     const { services } = this;
     this.view ??= Promise.all([import("./offer-view"), services.loadProjectFiles(), this.loadRunning()]).then(
-      ([{ OfferView }, files, running]) => this.keep(new OfferView(services, files, running, () => this.isVisible)),
+      ([{ OfferView }, files, running]) =>
+        this.keep(new OfferView(services, files, running, () => this.sidebar.visible)),
     );
     return this.view;
   }
@@ -47,13 +46,9 @@ export class OfferLoader implements Disposable {
     return part;
   }
 
-  private get isVisible(): boolean {
-    return this.panes.some(({ visible }) => visible);
-  }
-
   private async update(): Promise<void> {
     // A view that is loaded also needs to know that the sidebar is hidden.
-    const isNeeded = this.isVisible && workspace.isTrusted && workspace.workspaceFolders?.length;
+    const isNeeded = this.sidebar.visible && workspace.isTrusted && workspace.workspaceFolders?.length;
     if (isNeeded || this.view) (await this.load()).refresh();
   }
 

@@ -14,10 +14,10 @@ import { type SharedWorkbench, useSharedWindow, WORKSPACE } from "../workbench/s
 import type { TreeView } from "../workbench/tree-view";
 import { SearchPanel } from "./search-panel";
 
-const TOP = "a-single-tree";
+const TOP = "a-sidebar";
 const ROWS = ["Overview", "Consumer Lag", "Jobs", "Locks", "HDFS", "Redis", "Kafka"];
 
-describe("the default sidebar", () => {
+describe("the sidebar", () => {
   const { hdfs, kafka } = servers();
   const files = new Files(hdfs);
   let server: Awaited<ReturnType<typeof ownServer>>;
@@ -38,7 +38,7 @@ describe("the default sidebar", () => {
   });
 
   before(async () => {
-    server = await ownServer([], "single-tree");
+    server = await ownServer([], "sidebar");
     redis = writer(server);
     await redis.mset("cart:ada", "tea", "cart:bob", "milk", "motto", "first", "lock:report", randomUUID());
     await files.write([TOP, "logs", "app.log"], Buffer.alloc(300_000));
@@ -68,11 +68,11 @@ describe("the default sidebar", () => {
   const selects = (label: string) =>
     view.pane.locator(".monaco-list-row.selected", { hasText: label }).first().waitFor();
 
-  it("has six rows and four buttons, names the only profile once, and shows trouble without a click", async () => {
+  it("has six rows and three buttons, names the only profile once, and shows trouble without a click", async () => {
     await says(["Locks"], /1 leaked/);
     await shows(...ROWS);
     assert.equal((await workbench.page.locator(".part.sidebar").allInnerTexts()).join().match(/shop/g)?.length, 1);
-    assert.deepEqual(await view.buttons(), ["Add Connection…", "Refresh All", "Toggle Single Tree", "Collapse All"]);
+    assert.deepEqual(await view.buttons(), ["Add Connection…", "Refresh All", "Collapse All"]);
     await workbench.page.locator(".activitybar .badge-content").getByText(/\d/).waitFor();
     assert.ok((await view.entries("Overview")).includes("Edit Profile…"));
   });
@@ -83,7 +83,7 @@ describe("the default sidebar", () => {
     await shows(...ROWS.slice(0, 6), "db0", "Channels", "Kafka", "Topics", "Consumer Groups", "Brokers");
     await view.action("Redis", "Show Server Metrics (Stats)");
     await panel.frame.getByRole("tab", { name: "Slow Log" }).waitFor();
-    await workbench.picture("single-tree");
+    await workbench.picture("sidebar");
   });
 
   it("opens the page of a clicked folder, and expands it", async () => {
@@ -108,7 +108,7 @@ describe("the default sidebar", () => {
     await panel.has("the listing", (rows) => rows[0]?.[0] === "logs");
     await panel.button("Measure Sizes").waitFor();
     await view.find(["HDFS", TOP, "logs"]);
-    await workbench.picture("single-tree-directory");
+    await workbench.picture("sidebar-directory");
     await view.menu(["HDFS", TOP], "Disk Usage…");
     await panel.has("the size", (rows) => rows[0]?.includes("293 KB") === true);
   });
@@ -125,7 +125,7 @@ describe("the default sidebar", () => {
     await view.action("Redis", "Go to Key…");
     await workbench.quickInput.type("cart");
     await workbench.quickInput.says("Nothing with this name");
-    await workbench.picture("single-tree-key-box");
+    await workbench.picture("sidebar-key-box");
     assert.equal((await workbench.quickInput.choices())[0], "cart:ada");
     await workbench.quickInput.pick("Filter the tree by “cart”");
     await says(["Redis"], /^filter: cart/);
@@ -141,14 +141,11 @@ describe("the default sidebar", () => {
   it("follows the server, and marks a new key", async () => {
     await redis.set("cart:eve", "salt");
     await view.pane.locator(".monaco-decoration-badge", { hasText: "eve" }).waitFor();
-    await workbench.picture("single-tree-live");
+    await workbench.picture("sidebar-live");
     await view.press("Collapse All");
   });
 
-  it("leads the focus command of a hidden view to its system, which has its filter and toggle", async () => {
-    await workbench.execute("workbench.view.explorer");
-    await workbench.execute("clusterObserver.kafka.focus");
-    await selects("Kafka");
+  it("has the filter and the toggle of a system on its connection", async () => {
     await view.action("Kafka", "Filter Topics and Groups…");
     await workbench.quickInput.answer("__consumer");
     await view.find(["Kafka", "Topics", "Nothing here matches “__consumer”"]);
@@ -171,14 +168,43 @@ describe("the default sidebar", () => {
     }
   });
 
-  it("switches to the separate views and back with one click", async () => {
-    await view.press("Toggle Single Tree");
-    const own = await workbench.separateView("Redis");
-    await own.find(["shop", "db0"]);
-    await workbench.execute("clusterObserver.redis.focus");
-    await own.pane.locator(".monaco-list:focus").waitFor();
-    await (await workbench.separateView("Profiles")).press("Toggle Single Tree");
+  it("has favorites as its first rows", async () => {
+    await view.expand("Redis", "db0");
+    await view.menu(["Redis", "db0", "motto"], "Add to Favorites");
+    await view.menu(["Redis", "db0", "cart:"], "Add to Favorites");
+    await eventually(async () => assert.deepEqual((await listLabels()).slice(0, 3), ["motto", "cart:", "Overview"]));
+    await click("motto");
+    await workbench.editorText("first");
+    await view.find(["Redis", "db0", "cart:"]);
+    await workbench.picture("sidebar-favorites");
+    await view.action("motto", "Remove from Favorites");
+    await eventually(async () => assert.equal((await listLabels())[0], "cart:"));
+    await view.action("cart:", "Remove from Favorites");
+    await view.press("Collapse All");
     await shows(...ROWS);
+  });
+
+  it("keeps its place among 100,000 keys when a key is changed or deleted", async () => {
+    await redis.eval("for i = 1, 100000 do redis.call('SET', 'bulk:' .. i, i) end", 0);
+    await view.expand("Redis", "db0");
+    await view.press("Refresh All");
+    await says(["Redis", "db0", "bulk:"], /^100,000 keys/);
+    await view.expand("Redis", "db0", "cart:");
+    const listCart = async () => (await listLabels()).filter((label) => ["ada", "bob", "eve"].includes(label));
+    await click("Redis", "db0", "cart:", "ada");
+    await workbench.editorText("tea");
+    await view.menu(["Redis", "db0", "cart:", "ada"], "Set Time to Live…");
+    await workbench.quickInput.answer("2h");
+    await workbench.dialog("Set Time to Live");
+    await says(["Redis", "db0", "cart:", "ada"], /TTL/);
+    assert.deepEqual(await listCart(), ["ada", "bob", "eve"]);
+    await view.menu(["Redis", "db0", "cart:", "bob"], "Delete…");
+    await workbench.dialog("Delete");
+    await says(["Redis", "db0", "cart:"], /^2 keys/);
+    await says(["Redis", "db0", "bulk:"], /^100,000 keys/);
+    await eventually(async () => assert.deepEqual(await listCart(), ["ada", "eve"]));
+    await redis.eval("for i = 1, 100000 do redis.call('DEL', 'bulk:' .. i) end", 0);
+    await view.press("Collapse All");
   });
 
   it("shows all systems of two profiles, and connects the second only on a click", async () => {
@@ -186,7 +212,7 @@ describe("the default sidebar", () => {
     await workbench.setUserSetting("clusterObserver.profiles", [buildProfile("shop"), staging]);
     await shows("shop", ...ROWS, "staging", ...ROWS);
     await says(["staging", "Locks"], /^not checked$/);
-    await workbench.picture("single-tree-profiles");
+    await workbench.picture("sidebar-profiles");
     await click("staging", "Locks");
     await showsTab(/^Lock Status: staging/);
     await says(["staging", "Locks"], /1 leaked/);
