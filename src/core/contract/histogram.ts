@@ -19,9 +19,8 @@ export interface HistogramBars {
   /** The time at which the first bar begins, and the width of each, in milliseconds. */
   readonly from: number;
   readonly step: number;
+  /** Upper bounds, since they count offsets, which may hold no record. */
   readonly counts: readonly number[];
   /** The indexes of the bars whose true count is unknown. */
   readonly partial: readonly number[];
-  /** True if the counts may include positions that hold no record. */
-  readonly isUpperBound: boolean;
 }

@@ -93,8 +93,8 @@ export interface PageSummary {
   readonly facts: readonly PageFact[];
   /** The number of offsets in a topic. A search that has read as many has the exact number of records. */
   readonly offsets?: bigint;
-  /** A counter of all items that were ever written, from which the page computes a rate. */
-  readonly written?: { readonly total: bigint; readonly isUpperBound: boolean };
+  /** The number of offsets that were ever used, from which the page computes the upper bound of a rate. */
+  readonly written?: bigint;
   /** The count and the problem that each tab shows, by its ID. */
   readonly tabs: Readonly<Record<string, { readonly count: number; readonly problem?: PageProblem }>>;
 }

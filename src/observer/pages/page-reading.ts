@@ -302,7 +302,10 @@ export class PageReading {
 
   private async readSummary(signal: AbortSignal) {
     const summary = await this.parts.sessions.readPageSummary(this.parts.address, signal);
-    return { ...summary, rate: summary.written && this.rate.add(this.clock.now(), summary.written.total) };
+    return {
+      ...summary,
+      rate: summary.written === undefined ? undefined : this.rate.add(this.clock.now(), summary.written),
+    };
   }
 
   private getConsumers(): PageState["consumers"] {

@@ -12,7 +12,6 @@ import type { Entry } from "./client/records/log";
 import type { RecordWindow } from "./live/record-window";
 import type { Round } from "./live/round";
 import type { Surplus } from "./records/newest";
-import { OffsetGaps } from "./records/offset-gaps";
 import { PageCache } from "./records/page-cache";
 import type { RecordDecoder } from "./records/record-decoder";
 import type { Subjects } from "./registry/subjects";
@@ -55,7 +54,6 @@ export class Caches {
   /** the last record that was read, since an editor first asks for a document's status and then for its content */
   readonly records = new RecentCache<Entry>(3_000);
   readonly round = new RecentCache<Round>(10_000);
-  readonly gaps = new OffsetGaps();
   readonly surpluses = new PageCache<Surplus>();
   /** not cleared by an edit, since each poll compares them with the offsets */
   readonly windows = new BoundedMap<string, RecordWindow>(500, {
@@ -69,7 +67,6 @@ export class Caches {
   clear(): void {
     for (const cache of [this.topics, this.groups, this.records, this.round, this.surpluses, ...this.featureCaches])
       cache.clear();
-    this.gaps.expirePolicies();
   }
 }
 

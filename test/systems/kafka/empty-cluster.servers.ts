@@ -141,7 +141,7 @@ describe("a new cluster", () => {
     return new Set([inTable, ...nodes.map((node) => say(node?.detail?.[0]).replace(" records", ""))]);
   }
 
-  it("counts exactly unless a topic is compacted, or was seen to be", async () => {
+  it("gives an upper bound for a topic that was compacted before it was first read", async () => {
     const topic = "counted";
     await tools.createTopics({ topic, numPartitions: 1 });
     await tools.produce(
@@ -158,21 +158,17 @@ describe("a new cluster", () => {
     };
     await admin.connect();
     try {
-      await use(async (session) => {
-        await eventually(async () => assert.deepEqual(await readCounts(session, topic), new Set(["3"])));
-        assert.match(detail(await session.find(at("topics", topic), NEVER)), /^≤ 3 /, "the API's wording");
-        await setPolicy("compact,delete");
-        await eventually(async () => assert.deepEqual(await readCounts(session, topic), new Set(["≤ 3"])));
-        await setPolicy("delete");
-        await eventually(async () => assert.equal((await readTable(session)).texts[topic]?.[3], "unlimited"));
-        assert.deepEqual(await readCounts(session, topic), new Set(["≤ 3"]));
-      });
+      await setPolicy("compact");
+      await setPolicy("delete");
+      await use((session) =>
+        eventually(async () => assert.deepEqual(await readCounts(session, topic), new Set(["≤ 3"]))),
+      );
     } finally {
       await admin.disconnect();
     }
   });
 
-  it("stops counting exactly with the cluster's first transaction, also in a tree that follows", async () => {
+  it("includes the marker of a transaction in the upper bound, also in a tree that follows", async () => {
     const topic = "transactional";
     await tools.createTopics({ topic, numPartitions: 1 });
     await tools.produce(topic, [{ value: "a" }, { value: "b" }]);
@@ -189,11 +185,10 @@ describe("a new cluster", () => {
           await tree.update();
           assert.deepEqual([tree.describe("topics", topic), tree.describe(`topics/${topic}`, "0")], [records, records]);
         });
-      await shows("2 records");
+      await shows("≤ 2 records");
       try {
         await eventually(() => producer.connect());
         const transaction = await producer.transaction();
-        await shows("≤ 2 records");
         await transaction.send({ topic, messages: [{ value: "c" }] });
         await transaction.commit();
       } finally {

@@ -172,7 +172,7 @@ describe("a cluster whose broker goes away", () => {
     await eventually(async () => {
       await tree.update();
       assert.equal(tree.describe("", "Brokers"), "1 of 2");
-      assert.equal(tree.describe("topics", "copied"), "under-replicated: 1 of 1 · 1 record");
+      assert.equal(tree.describe("topics", "copied"), "under-replicated: 1 of 1 · ≤ 1 record");
       const { texts } = await readTable(session);
       assert.match(texts.split?.join("|") ?? "", /^unknown\|≥ \d+ B\|2\|unlimited\|/);
       assert.match(texts.copied?.join("|") ?? "", /^1\|\d+ B\|1\|unlimited\|/);

@@ -192,3 +192,5 @@ const readEntries = (result: Fields): readonly ConfigEntry[] =>
       source: SOURCES[entry.number("configSource")] ?? "other",
     }))
     .sort((one, other) => (one.name < other.name ? -1 : 1));
+
+export const POLICY = "cleanup.policy";

@@ -27,7 +27,7 @@ const PASSES = [8, 2, 1];
 export type KnownTimes = RecentCache<Map<number, TimeIndex>>;
 
 export async function readHistogram(
-  { cluster, caches }: CallContext,
+  { cluster }: CallContext,
   known: KnownTimes,
   name: string,
   scope: HistogramScope,
@@ -36,7 +36,6 @@ export async function readHistogram(
   const chosen = scope.partitions?.map((index) => needPartition(whole, index)) ?? whole.partitions;
   const topic = { ...whole, partitions: chosen.slice(0, MAX_PARTITIONS) };
   const extents = await fetchExtents(cluster, [topic]);
-  const gapless = await caches.gaps.findGapless(cluster, [topic], extents.extent);
   const allow = (share: number) => Math.max(1, Math.min(share * cluster.timeout, cluster.timeLeft * 0.6));
   const lookups = new Lookups(cluster, name, openIndexes(topic, extents, known), allow(LOOKUP_SHARE));
   const span = await findSpan(lookups, scope, Date.now());
@@ -67,7 +66,7 @@ export async function readHistogram(
   if (deletedUntil > from) notes.push(describeDeleted(deletedUntil));
   notes.push(...describeOutliers(scope, positions[0] ?? 0, total - (positions.at(-1) ?? 0)));
   const partial = [...counts.keys()].filter((bar) => missing || doubtful.has(bar) || from + bar * step < deletedUntil);
-  return { bars: { from, step, counts, partial, isUpperBound: !gapless.has(name) }, notes };
+  return { bars: { from, step, counts, partial }, notes };
 }
 
 /** Leaves out the partitions whose extent is unknown. */

@@ -11,8 +11,6 @@ export interface Round {
   /** the topics that are shown, with their observers; `extents` has all their partitions */
   readonly topics: ReadonlyMap<string, Topic>;
   readonly extents: Extents;
-  /** the shown topics whose offsets give the exact number of records */
-  readonly gapless: ReadonlySet<string>;
   readonly groups?: Groups;
   /** the expanded groups */
   readonly described: ReadonlyMap<string, Described>;

@@ -83,7 +83,7 @@ class Signals {
   }
 
   private ofTopics(level: KafkaLevel): LevelSignal {
-    const { metadata, topics, extents, gapless } = this.round;
+    const { metadata, topics, extents } = this.round;
     if (!metadata) return "never";
     const { items, left, total } = sliceTopics(this.call, metadata.topics, { ...level, isTree: true });
     const rows: string[] = [];
@@ -91,7 +91,7 @@ class Signals {
       const topic = topics.get(name);
       if (!topic) return "never";
       const maxRecords = maxRecordCount(partitions.map(({ index }) => extents.extent(name, index)));
-      rows.push(`${digestTopic(topic)}${maxRecords}${gapless.has(name)}`);
+      rows.push(`${digestTopic(topic)}${maxRecords}`);
     }
     return toRevision(rows, left, total);
   }
@@ -100,7 +100,7 @@ class Signals {
     const topic = this.round.topics.get(name);
     if (!topic) return this.ofUnread(name);
     const extents = topic.partitions.map(({ index }) => this.formatExtent(name, index));
-    return { revision: `${digestTopic(topic)}${extents.join()}${this.round.gapless.has(name)}` };
+    return { revision: `${digestTopic(topic)}${extents.join()}` };
   }
 
   /** The end of a transaction needs no signal of its own, since its marker moves the end of the log. */

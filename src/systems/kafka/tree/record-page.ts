@@ -19,7 +19,7 @@ import { type Entry, PartitionLog } from "../client/records/log";
 import { appendPage, findStableEnd, getLogId, getWindowKey, prependRows, type RecordRows } from "../live/record-window";
 import { newest } from "../records/newest";
 import { decodeEntries, entryNode } from "./record-nodes";
-import { findGapless, partitionNode } from "./topic-nodes";
+import { partitionNode } from "./topic-nodes";
 
 /** A part of a partition's log. */
 interface LogRange {
@@ -60,7 +60,7 @@ async function readPage(call: CallContext, range: LogRange, request: PageRequest
     ? readNewest(call, range, request)
     : readOlder(call, range, parseCursor(cursor), request));
   const gaps = rows.flatMap((row) => row.gap ?? []);
-  const parent = withParent && cursor === undefined && (await readParent(call, range));
+  const parent = withParent && cursor === undefined && buildParent(call, range);
   return {
     nodes: rows.map(({ node }) => node),
     ...(parent && { parent }),
@@ -74,9 +74,8 @@ async function readPage(call: CallContext, range: LogRange, request: PageRequest
   };
 }
 
-async function readParent(call: CallContext, { topic, partition, start, end }: LogRange): Promise<Node> {
-  const gapless = await findGapless(call, [topic], () => ({ start, end }));
-  return partitionNode(call, topic.name, partition, { start, end }, gapless);
+function buildParent(call: CallContext, { topic, partition, start, end }: LogRange): Node {
+  return partitionNode(call, topic.name, partition, { start, end });
 }
 
 async function readNewest(call: CallContext, range: LogRange, request: PageRequest): Promise<RecordRows> {

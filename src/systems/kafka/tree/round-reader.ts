@@ -4,14 +4,13 @@ import { RecentCache } from "../../kit/recent-cache";
 import type { CallContext } from "../call-context";
 import { addController, addFencedBrokers } from "../client/brokers";
 import type { Cluster } from "../client/cluster";
-import { fetchTopicConfigs } from "../client/configs";
+import { fetchTopicConfigs, POLICY } from "../client/configs";
 import { describeGroups } from "../client/group-details";
 import { listGroups } from "../client/groups";
 import { type ClusterMetadata, fetchMetadata, GROUPS_TOPIC, type Topic } from "../client/metadata";
 import { withObservers } from "../client/placement";
 import type { ItemCache } from "../client/protocol/decode";
 import type { Round } from "../live/round";
-import { POLICY } from "../records/offset-gaps";
 import type { KafkaTarget } from "../target";
 import { PolledExtents } from "./polled-extents";
 import { sliceTopics } from "./topic-nodes";
@@ -64,7 +63,6 @@ export class RoundReader {
       metadata: isWhole ? metadata : undefined,
       topics: new Map(topics.map((topic) => [topic.name, topic])),
       extents,
-      gapless: await call.caches.gaps.findGapless(cluster, shown, extents.extent),
       compactedAt,
       ...brokers,
       ...groups,

@@ -51,30 +51,15 @@ export async function topicNodes(call: CallContext, topics: readonly Topic[]): P
   const { round } = call;
   const probed = topics.flatMap(({ name }) => round?.topics.get(name) ?? []);
   if (round && probed.length === topics.length)
-    return probed.map((topic) => topicNode(call, topic, round.extents.extent, round.gapless));
+    return probed.map((topic) => topicNode(call, topic, round.extents.extent));
   const [{ extent }, placed] = await Promise.all([
     fetchExtents(call.cluster, topics),
     withObservers(call.cluster, topics),
   ]);
-  const gapless = await findGapless(call, topics, extent);
-  return placed.map((topic) => topicNode(call, topic, extent, gapless));
+  return placed.map((topic) => topicNode(call, topic, extent));
 }
 
-/** The names of the topics whose offsets give the exact number of records. */
-type Gapless = ReadonlySet<string>;
-
-/** A poll takes them from its round. */
-export async function findGapless(
-  call: CallContext,
-  topics: readonly Topic[],
-  extent: Extents["extent"],
-): Promise<Gapless> {
-  const { round, caches, cluster } = call;
-  if (round && topics.every(({ name }) => round.topics.has(name))) return round.gapless;
-  return caches.gaps.findGapless(cluster, topics, extent);
-}
-
-function topicNode(call: CallContext, topic: Topic, extent: Extents["extent"], gapless: Gapless): Node {
+function topicNode(call: CallContext, topic: Topic, extent: Extents["extent"]): Node {
   const { name, partitions } = topic;
   const trouble = topicTrouble(topic);
   const maxRecords = maxRecordCount(partitions.map(({ index }) => extent(name, index)));
@@ -84,7 +69,7 @@ function topicNode(call: CallContext, topic: Topic, extent: Extents["extent"], g
     kind: "kafka.topic",
     label: name,
     apiDetail: [...trouble, spanText(maxRecords), ...rest],
-    detail: [...trouble, recordsText(maxRecords, gapless.has(name))],
+    detail: [...trouble, recordsText(maxRecords)],
     icon: isInternal(topic) ? "gear" : "output",
     ...(trouble.length ? { tone: "warning" } : isInternal(topic) ? { tone: "muted" } : {}),
     expandable: partitions.length > 0,
@@ -116,10 +101,10 @@ function spanText(maxRecords: bigint | undefined): Text {
   return maxRecords === 0n ? text("empty") : text("≤ {0}", count(maxRecords));
 }
 
-/** `spanText` for the tree. Offsets give only an upper bound where compaction or transaction markers may leave gaps. */
-function recordsText(maxRecords: bigint | undefined, isGapless: boolean): Text {
+/** `spanText` for the tree. Offsets give only an upper bound, since compaction and transaction markers leave gaps. */
+function recordsText(maxRecords: bigint | undefined): Text {
   if (!maxRecords) return spanText(maxRecords);
-  return isGapless ? plural(maxRecords, "1 record", "{0} records") : plural(maxRecords, "≤ 1 record", "≤ {0} records");
+  return plural(maxRecords, "≤ 1 record", "≤ {0} records");
 }
 
 export const WHY_BOUND = text("Counted from offsets. Compaction and transactions can leave fewer records.");
@@ -192,15 +177,14 @@ export async function partitionPage(call: CallContext, name: string, request: Pa
   const piece = slicePage([...topic.partitions, ...others], request, pageKey, compareNumbers);
   const partitions = piece.items.filter((row) => "index" in row);
   const { extent } = round?.extents ?? (await fetchExtents(call.cluster, [{ ...topic, partitions }]));
-  const gapless = await findGapless(call, [topic], extent);
   const nodes = piece.items.map((row) =>
-    "index" in row ? partitionNode(call, name, row, extent(name, row.index), gapless) : row,
+    "index" in row ? partitionNode(call, name, row, extent(name, row.index)) : row,
   );
   // If all partitions are shown, the number of messages is that of the topic, from the same offsets.
   const whole = partitions.length === topic.partitions.length;
   return {
     ...buildPage(nodes, piece),
-    ...(whole ? { parent: topicNode(call, topic, extent, gapless) } : {}),
+    ...(whole ? { parent: topicNode(call, topic, extent) } : {}),
   };
 }
 
@@ -209,22 +193,10 @@ export async function findPartition(call: CallContext, topic: Topic, index: numb
   const partition = partitions.find((candidate) => candidate.index === index);
   if (!partition) return undefined;
   const { extent } = await fetchExtents(call.cluster, [{ ...topic, partitions: [partition] }]);
-  return partitionNode(
-    call,
-    topic.name,
-    partition,
-    extent(topic.name, index),
-    await findGapless(call, [topic], extent),
-  );
+  return partitionNode(call, topic.name, partition, extent(topic.name, index));
 }
 
-export function partitionNode(
-  call: CallContext,
-  topic: string,
-  partition: Partition,
-  extent: Extent,
-  gapless: Gapless,
-): Node {
+export function partitionNode(call: CallContext, topic: string, partition: Partition, extent: Extent): Node {
   const trouble = describeTrouble(partition);
   const maxRecords = maxRecordCount([extent]);
   const detail = [
@@ -241,7 +213,7 @@ export function partitionNode(
     kind: "kafka.partition",
     label: String(partition.index),
     apiDetail: detail,
-    detail: [...(trouble ? [trouble] : []), recordsText(maxRecords, gapless.has(topic))],
+    detail: [...(trouble ? [trouble] : []), recordsText(maxRecords)],
     icon: "layers",
     opens: "search",
     ...(trouble ? { tone: isLed(partition) ? "warning" : "error" } : {}),

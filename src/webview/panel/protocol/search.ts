@@ -91,7 +91,7 @@ export interface SearchView {
     /** The indexes of the bars that may be too low, because their period was not searched completely. */
     readonly partial?: readonly number[];
     /** How precise the bars are, if the server has counted all records. Otherwise, they count the listed rows. */
-    readonly precision?: "exact" | "about" | "upTo";
+    readonly precision?: "exact" | "upTo";
     /** What the server has counted: "Records per 5 min". */
     readonly title?: string;
     /** The listed rows in each bar, if the bars also count records that do not match. */

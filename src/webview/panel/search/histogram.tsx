@@ -162,9 +162,7 @@ function Bars({ model, times, isReading }: BarsProps) {
 }
 
 const formatCount = (count: number, precision: Times["precision"], words: Words, locale: string): string =>
-  precision && precision !== "exact" && count
-    ? fill(precision === "about" ? words.aboutBar : words.upToBar, figure(count, locale))
-    : figure(count, locale);
+  precision && precision !== "exact" && count ? fill(words.upToBar, figure(count, locale)) : figure(count, locale);
 
 /** The sum of some bars, with how sure it is. @param end exclusive */
 function describeCount(times: Times, first: number, end: number, words: Words, locale: string): string {

@@ -64,7 +64,6 @@ export const SEARCH_WORDS = {
   listedBars: translate("Listed rows only"),
   wholeHistogram: translate("Chart All Records"),
   readingHistogram: translate("Counting records by time…"),
-  aboutBar: translate("about {0}"),
   upToBar: translate("up to {0}"),
   unknownBar: translate("unknown"),
   uncertainBar: translate("unknown, {0} counted"),

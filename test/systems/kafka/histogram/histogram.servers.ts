@@ -88,7 +88,7 @@ describe("the histogram of a topic", () => {
     const times = spread(500, Date.UTC(2020, 0), 90 * MINUTE);
     const { bars } = await read(await fill("old", times, 1, { "cleanup.policy": "compact" }));
     assertCounts(bars, times);
-    assert.deepEqual([bars.step, bars.isUpperBound], [MINUTE, true]);
+    assert.equal(bars.step, MINUTE);
   });
 
   const misleading = {

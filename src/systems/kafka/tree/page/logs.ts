@@ -9,8 +9,6 @@ import { readSizes, type Sizes } from "../table/sizes";
 /** The state of a topic's partitions. */
 export interface TopicLogs extends Extents {
   readonly topic: Topic;
-  /** True: the offsets give the exact number of records. */
-  readonly isGapless: boolean;
   /** Undefined if the user may not read them. */
   readonly sizes: Sizes | undefined;
   /** Empty if it could not be read. */
@@ -19,7 +17,7 @@ export interface TopicLogs extends Extents {
 
 /** Permissions are asked for first, because a broker logs each denied request. */
 export async function readLogs(call: CallContext, name: string): Promise<TopicLogs> {
-  const { cluster, caches } = call;
+  const { cluster } = call;
   const [listed, isLimited] = await Promise.all([needTopic(cluster, name), isRestricted(cluster)]);
   const [topic, extents, sizes, { configs }] = await Promise.all([
     topicWithObservers(cluster, listed),
@@ -27,6 +25,5 @@ export async function readLogs(call: CallContext, name: string): Promise<TopicLo
     isLimited ? undefined : readSizes(cluster, [listed]),
     readRetention(call, [listed]),
   ]);
-  const gapless = await caches.gaps.findGapless(cluster, [topic], extents.extent);
-  return { ...extents, topic, isGapless: gapless.has(name), sizes, retention: configs.get(name)?.entries ?? [] };
+  return { ...extents, topic, sizes, retention: configs.get(name)?.entries ?? [] };
 }

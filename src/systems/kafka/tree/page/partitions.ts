@@ -35,7 +35,7 @@ export function buildPartitionTable(address: Address, logs: TopicLogs): TabTable
 const buildIdFigure = (id: bigint | number | undefined): TabCell =>
   id === undefined ? UNKNOWN : { text: verbatim(String(id)), value: BigInt(id) };
 
-function buildRow(address: Address, { topic, extent, isGapless, sizes }: TopicLogs, partition: Partition): TabRow {
+function buildRow(address: Address, { topic, extent, sizes }: TopicLogs, partition: Partition): TabRow {
   const { index, leader, replicas, inSync } = partition;
   const { start, end, error } = extent(topic.name, index);
   const refusal = error ? responseFailure(error, partitionText({ topic: topic.name, partition: index })) : undefined;
@@ -49,7 +49,7 @@ function buildRow(address: Address, { topic, extent, isGapless, sizes }: TopicLo
     partition: index,
     cells: {
       partition: buildIdFigure(index),
-      records: recordsFigure(maxRecordCount([{ start, end }]), isGapless),
+      records: recordsFigure(maxRecordCount([{ start, end }])),
       size: sizeFigure([sizes?.bytes.get(topic.name)?.get(index)]),
       start: buildIdFigure(start),
       end: buildIdFigure(end),

@@ -7,7 +7,7 @@ import { parseRetention, recordsFigure, retentionFigure, SIZE_HELP, sizeFigure }
 import { topicTrouble } from "../topic-nodes";
 import type { TopicLogs } from "./logs";
 
-export function buildSummary({ topic, extent, failures, isGapless, sizes, retention }: TopicLogs): PageSummary {
+export function buildSummary({ topic, extent, failures, sizes, retention }: TopicLogs): PageSummary {
   const { name, partitions } = topic;
   const extents = partitions.map(({ index }) => extent(name, index));
   const records = extents.length ? maxRecordCount(extents) : undefined;
@@ -21,20 +21,20 @@ export function buildSummary({ topic, extent, failures, isGapless, sizes, retent
     facts: [
       records === undefined
         ? { text: text("Number of records unknown"), note: failure?.what ?? problem?.text, isTrouble: true }
-        : describeRecords(records, isGapless),
+        : describeRecords(records),
       ...(bytes.value === undefined ? [] : [{ text: text("{0}", bytes.text), note: SIZE_HELP }]),
       ...describeRetention(retention),
     ],
     ...(records !== undefined && {
       offsets: records,
-      written: { total: extents.reduce((sum, { end = 0n }) => sum + end, 0n), isUpperBound: !isGapless },
+      written: extents.reduce((sum, { end = 0n }) => sum + end, 0n),
     }),
     tabs: { partitions: { count: partitions.length, problem } },
   };
 }
 
-function describeRecords(records: bigint, isGapless: boolean): PageFact {
-  const { text: figure, note } = recordsFigure(records, isGapless);
+function describeRecords(records: bigint): PageFact {
+  const { text: figure, note } = recordsFigure(records);
   return { text: records === 1n ? text("{0} record", figure) : text("{0} records", figure), note };
 }
 

@@ -4,8 +4,7 @@ import type { TabCell, TabColumn } from "../../../../core/contract/place-page";
 import { count, duration, size, type Text, text, verbatim } from "../../../../core/text";
 import { abbreviateNames } from "../../../../core/wording/abbreviate-names";
 import { inSense } from "../../../../core/wording/in-sense";
-import type { ConfigEntry } from "../../client/configs";
-import { POLICY } from "../../records/offset-gaps";
+import { type ConfigEntry, POLICY } from "../../client/configs";
 import { parsePolicy } from "../../setting-values";
 import { WHY_BOUND } from "../topic-nodes";
 
@@ -34,9 +33,9 @@ export const UNKNOWN: TabCell = { text: text("unknown") };
 
 export const countFigure = (value: number | bigint): TabCell => ({ text: count(value), value: BigInt(value) });
 
-export function recordsFigure(maxRecords: bigint | undefined, isGapless: boolean): TabCell {
+export function recordsFigure(maxRecords: bigint | undefined): TabCell {
   if (maxRecords === undefined) return UNKNOWN;
-  if (isGapless || maxRecords === 0n) return countFigure(maxRecords);
+  if (maxRecords === 0n) return countFigure(maxRecords);
   return { text: text("≤ {0}", count(maxRecords)), value: maxRecords, note: WHY_BOUND };
 }
 

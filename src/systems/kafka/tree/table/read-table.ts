@@ -42,7 +42,6 @@ export async function readTopicTable(call: CallContext): Promise<TabTable> {
     readRetention(call, listed),
     readReaders(cluster, metadata),
   ]);
-  const gapless = await call.caches.gaps.findGapless(cluster, topics, extent);
   const hasAllGroups = !isLimited && !readers.reasons.length;
   const listSizes = ({ name, partitions }: Topic) => partitions.map(({ index }) => sizes.bytes.get(name)?.get(index));
   const rows: TabRow[] = [];
@@ -53,7 +52,7 @@ export async function readTopicTable(call: CallContext): Promise<TabTable> {
     const [trouble, ...more] = topicTrouble(topic);
     const cells = {
       name: { text: verbatim(name) },
-      records: recordsFigure(extents.length ? maxRecordCount(extents) : undefined, gapless.has(name)),
+      records: recordsFigure(extents.length ? maxRecordCount(extents) : undefined),
       size: sizeFigure(listSizes(topic)),
       partitions: countFigure(partitions.length),
       retention: retentionFigure(retention.configs.get(name)?.entries ?? []),
@@ -100,7 +99,7 @@ interface Retention {
   readonly reasons: readonly Text[];
 }
 
-export async function readRetention({ cluster, caches }: CallContext, topics: readonly Topic[]): Promise<Retention> {
+export async function readRetention({ cluster }: CallContext, topics: readonly Topic[]): Promise<Retention> {
   const names = topics.map(({ name }) => name);
   const configs = await withDeadline(
     text("The configuration of the topics"),
@@ -109,7 +108,6 @@ export async function readRetention({ cluster, caches }: CallContext, topics: re
     (signal) => describePermittedConfigs(cluster.with(signal), names, RETENTION_KEYS),
   ).catch(orFailure(cluster.signal));
   if (isFailure(configs)) return { configs: new Map(), reasons: [configs.what] };
-  caches.gaps.notePolicies(topics, configs);
   const failed = [...configs.values()].filter(({ error }) => error);
   const denied = failed.filter(({ error }) => error === ErrorCode.TOPIC_AUTHORIZATION_FAILED).length;
   const other = failed.find(({ error }) => error !== ErrorCode.TOPIC_AUTHORIZATION_FAILED);

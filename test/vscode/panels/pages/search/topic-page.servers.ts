@@ -142,7 +142,7 @@ describe("the page of a topic", () => {
     await says(/^(≤ )?7 records \| \d+ B \| Kept for 2 h \| JSON$/);
     await write(topic, 50, 1);
     await clock.pass(POLL_MS);
-    await says(/^(≤ )?57 records \| (≤ )?10 a second \|/);
+    await says(/^(≤ )?57 records \| ≤ 10 a second \|/);
   });
 
   it("does not poll while it is hidden or disconnected", async () => {

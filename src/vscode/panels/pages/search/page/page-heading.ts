@@ -18,13 +18,13 @@ export function listPageFacts(
   const facts = summary.facts.map((fact) =>
     write.fact(fact.text, { title: fact.note, ...(fact.isTrouble && { tone: "warning" }) }),
   );
-  const { rate, written, takenAt } = summary;
+  const { rate, takenAt } = summary;
   const all = findAllRecords(snapshot);
   return [
     ...(all ? [write.fact(describeRecords(all.length))] : facts.slice(0, 1)),
     ...(isFollowing && rate
       ? [
-          write.fact(describeRate(rate, written?.isUpperBound), {
+          write.fact(describeRate(rate), {
             title: text("The average while this page was open, over at most the last minute."),
           }),
         ]
@@ -39,9 +39,9 @@ export function listPageFacts(
 const describeRecords = (records: number): Text =>
   records === 1 ? text("{0} record", count(records)) : text("{0} records", count(records));
 
-function describeRate(perSecond: number, isUpperBound = false): Text {
+function describeRate(perSecond: number): Text {
   // A slow topic gets decimals, so that it does not look idle.
   const scale = perSecond < 1 ? 100 : 1;
-  const rate = count((isUpperBound ? Math.ceil : Math.round)(perSecond * scale) / scale);
-  return text("{0} a second", isUpperBound ? text("≤ {0}", rate) : rate);
+  const rate = count(Math.ceil(perSecond * scale) / scale);
+  return text("{0} a second", text("≤ {0}", rate));
 }

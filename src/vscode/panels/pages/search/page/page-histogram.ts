@@ -28,7 +28,7 @@ export function findScope(address: Address, snapshot: PlacesSnapshot | undefined
   return { from: toTime(wanted.from), to: toTime(wanted.to), partitions: parsePartitions(wanted.partitions ?? "") };
 }
 
-function countInBars(hits: readonly SearchHit[], { from, step, counts }: Omit<Bars, "isUpperBound">): number[] {
+function countInBars(hits: readonly SearchHit[], { from, step, counts }: Bars): number[] {
   const own = counts.map(() => 0);
   for (const { time = Number.NaN } of hits) {
     const bar = Math.floor((time - from) / step);
@@ -50,18 +50,17 @@ export function withHistogram(
   if (!histogram) return { ...view, times: undefined, histogram: { status } };
   const { bars, notes } = histogram;
   if (!bars) return { ...view, histogram: { status, note: say(notes) } };
-  const { isUpperBound, ...times } = bars;
-  const matches = isFiltered(snapshot) ? countInBars(snapshot.hits, times) : undefined;
+  const matches = isFiltered(snapshot) ? countInBars(snapshot.hits, bars) : undefined;
   const all = findAllRecords(snapshot);
   const counted = all
-    ? { counts: countInBars(all, times), precision: "exact" as const }
-    : { precision: isUpperBound ? ("upTo" as const) : ("about" as const) };
+    ? { counts: countInBars(all, bars), precision: "exact" as const }
+    : { precision: "upTo" as const };
   const title = matches
-    ? text("All records per {0}, with listed matches underlined", duration(times.step))
-    : text("Records per {0}", duration(times.step));
+    ? text("All records per {0}, with listed matches underlined", duration(bars.step))
+    : text("Records per {0}", duration(bars.step));
   return {
     ...view,
-    times: { ...times, title: write.say(title), ...counted, matches },
+    times: { ...bars, title: write.say(title), ...counted, matches },
     histogram: { status, note: say(notes) },
   };
 }

@@ -27,5 +27,5 @@ export function findAllRecords(snapshot: SummarizedSearch): readonly SearchHit[]
     read += range.to - range.from;
     ends += range.to;
   }
-  return read === offsets && ends === written?.total ? snapshot.hits : undefined;
+  return read === offsets && ends === written ? snapshot.hits : undefined;
 }
