@@ -3,7 +3,7 @@ import { BoundedMap } from "../core/collections/bounded-map";
 import { getOrCreate } from "../core/collections/group-by";
 import type { ItemState } from "../core/contract/changes";
 import type { CodeName, CodeNames } from "../core/contract/names";
-import type { Connection, Node, Page, PageRequest } from "../core/contract/system";
+import { type Connection, listDetails, type Node, type Page, type PageRequest } from "../core/contract/system";
 import { type Text, verbatim } from "../core/text";
 import type { Change, MarkedItem } from "../features/changes/change";
 
@@ -127,7 +127,8 @@ export class NameRecorder {
     this.forgetAt(batch.filter(({ kind }) => kind === "deleted").map(({ address }) => address));
   }
 
-  private addNode({ address, kind, detail, apiDetail = detail, readable, expandable, tone }: Node): void {
+  private addNode(node: Node): void {
+    const { address, kind, detail, readable, expandable, tone } = node;
     const name = this.codeNames.kinds.includes(kind) ? this.codeNames.read(address) : undefined;
     if (!name) return;
     // These are the rows of a key that is gone, and of a prefix for which a scan has found nothing yet.
@@ -135,7 +136,7 @@ export class NameRecorder {
     // The row of a key leaves its type to the icon, which a hover lacks.
     const isKey = this.codeNames.levels === "keys" && !expandable;
     if (isAbsent) this.names.delete(toId(address));
-    else this.add({ ...name, seenAt: Date.now(), detail: isKey ? apiDetail : detail });
+    else this.add({ ...name, seenAt: Date.now(), detail: isKey ? listDetails(node) : detail });
   }
 
   private addItem(address: Address, state: ItemState | undefined, seenAt: number, isAdded: boolean): void {

@@ -96,7 +96,9 @@ async function throwaway(server: KafkaServer, messages: number): Promise<Sample>
 
 /** What rows show of values, in the order of offsets. */
 function valuesOf({ nodes }: Page): readonly string[] {
-  const texts = nodes.map(({ detail = [], apiDetail = detail }) => apiDetail.find((part) => "verbatim" in part));
+  const texts = nodes.map(({ detail = [], moreDetail = [] }) =>
+    [...detail, ...moreDetail].find((part) => "verbatim" in part),
+  );
   return texts.map((part) => (part && "verbatim" in part ? part.verbatim : "")).reverse();
 }
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { type Address, formatAddress, parseAddress, toParentAddress } from "../../src/core/address";
-import { getApiDetail, type Node, type Page, type Session } from "../../src/core/contract/system";
+import { listDetails, type Node, type Page, type Session } from "../../src/core/contract/system";
 import { isComplete } from "../../src/core/coverage";
 import { assertSameActions } from "./same-actions";
 import { NEVER } from "./session";
@@ -39,7 +39,7 @@ export function keepsTheContract(session: () => Session, top: Address): void {
         if (!node.expandable) continue;
         const { parent = node } = await session().children(node.address, { limit: 1, withParent: true }, NEVER);
         // Only the records of a Kafka partition can make its row more precise.
-        assert.deepEqual({ ...parent, detail: getApiDetail(parent) }, { ...node, detail: getApiDetail(node) }, written);
+        assert.deepEqual({ ...parent, detail: listDetails(parent) }, { ...node, detail: listDetails(node) }, written);
         await walk([...above, node.address]);
       }
     };

@@ -425,8 +425,8 @@ export interface Node {
   readonly name?: string;
   /** The short facts beside the label, in order of importance. */
   readonly detail?: readonly Text[];
-  /** The released wording of `detail`, where that differs. Programs get this one. */
-  readonly apiDetail?: readonly Text[];
+  /** Further facts, which follow `detail` where there is more room than in the sidebar. */
+  readonly moreDetail?: readonly Text[];
   /** The name of a codicon, or `<system>:<name>` for a picture in media/. */
   readonly icon: string;
   /** The theme color of the icon, such as `charts.blue`. A `tone` overrides it. */
@@ -479,9 +479,10 @@ export interface Node {
  */
 export type NodePage = "entries" | "search" | "keys" | "directory" | "lag" | "listTable" | "queues" | "serverTab";
 
-/** The detail of a row in the API, the command line and MCP. */
-export const getApiDetail = (node: Pick<Node, "detail" | "apiDetail"> | undefined): readonly Text[] | undefined =>
-  node?.apiDetail ?? node?.detail;
+export const listDetails = (node: Pick<Node, "detail" | "moreDetail"> | undefined): readonly Text[] => [
+  ...(node?.detail ?? []),
+  ...(node?.moreDetail ?? []),
+];
 
 /** The members of a node that decide which actions it has. */
 export type NodeTraits = Pick<

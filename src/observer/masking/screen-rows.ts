@@ -1,7 +1,7 @@
 // What agents get of rows and facts. Only what is known to have no stored value passes.
 import { type Address, shownPath } from "../../core/address";
 import type { Fact } from "../../core/contract/fact";
-import type { Node, Page, PageRequest } from "../../core/contract/system";
+import { listDetails, type Node, type Page, type PageRequest } from "../../core/contract/system";
 import { type Text, text } from "../../core/text";
 import { WITHHELD } from "../../features/masking/mask";
 import type { Observer } from "../observer";
@@ -38,14 +38,14 @@ export async function listScreened(
 }
 
 /** A preview is cut and formatted for people, so it can no longer be masked. */
-function screenNode(screen: Screen, { apiDetail, ...node }: Node): Node {
+function screenNode(screen: Screen, { moreDetail, ...node }: Node): Node {
   const { address, kind } = node;
-  const detail = apiDetail ?? node.detail;
-  if (screen.isPlain(address, kind)) return { ...node, detail: detail?.map(withoutQuotes) };
+  const detail = listDetails({ ...node, moreDetail });
+  if (screen.isPlain(address, kind)) return { ...node, detail: detail.map(withoutQuotes) };
   return {
     ...node,
     label: screen.isHidden(address) ? WITHHELD : shownPath(address.path.slice(-1)),
-    detail: detail?.filter((part) => listStrings(part).length === 0),
+    detail: detail.filter((part) => listStrings(part).length === 0),
   };
 }
 

@@ -1,7 +1,7 @@
 import type { ApiCompleteness, ApiContent, ApiFact, ApiPage } from "../../api";
 import type { Address } from "../../core/address";
 import type { Fact } from "../../core/contract/fact";
-import type { Node, PageRequest, Range } from "../../core/contract/system";
+import { listDetails, type Node, type PageRequest, type Range } from "../../core/contract/system";
 import { gap, missingGap } from "../../core/coverage";
 import { Failure } from "../../core/failure";
 import { matcher } from "../../core/names/matcher";
@@ -22,17 +22,15 @@ export async function list<Link>(
     : observer.children(address, request, signal));
   const hint = request.filter && explainFilter(observer, address, request.filter, page.nodes);
   return {
-    nodes: page.nodes.map(
-      ({ address: child, label, kind, detail, apiDetail = detail, expandable, size, modified }) => ({
-        uri: frontEnd.toLink(child),
-        label,
-        kind,
-        detail: apiDetail?.length ? apiDetail.map(render).join(" · ") : undefined,
-        expandable,
-        ...(size !== undefined && { size }),
-        ...(modified !== undefined && { modified }),
-      }),
-    ),
+    nodes: page.nodes.map(({ address: child, label, kind, detail, moreDetail, expandable, size, modified }) => ({
+      uri: frontEnd.toLink(child),
+      label,
+      kind,
+      detail: listDetails({ detail, moreDetail }).map(render).join(" · ") || undefined,
+      expandable,
+      ...(size !== undefined && { size }),
+      ...(modified !== undefined && { modified }),
+    })),
     cursor: page.next,
     ...(hint && { hint: render(hint) }),
     ...apiCoverage(page.coverage, render),

@@ -20,7 +20,7 @@ export const getDrawnDetail = (node: Node): readonly Text[] =>
 export function isSameNode(one: Node, other: Node): boolean {
   if (one === other) return true;
   const [mine, theirs] = [getShownDetail(one), getShownDetail(other)];
-  const ignored = { address: undefined, detail: undefined, apiDetail: undefined };
+  const ignored = { address: undefined, detail: undefined, moreDetail: undefined };
   return (
     mine.length === theirs.length &&
     mine.every((part, index) => isSamePart(part, theirs[index])) &&

@@ -1,6 +1,6 @@
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import { child, root } from "../../../src/core/address";
-import { getApiDetail } from "../../../src/core/contract/system";
+import { listDetails } from "../../../src/core/contract/system";
 import { isComplete } from "../../../src/core/coverage";
 import { openSession } from "../../../src/systems/redis/session";
 import { sessionContext } from "../../support/session";
@@ -47,7 +47,7 @@ async function main(url = ""): Promise<Indexing> {
   const { user, system } = process.cpuUsage(cpuBefore);
   const resident = process.memoryUsage.rss();
   const [row] = page.nodes;
-  const [keys] = getApiDetail(row) ?? [];
+  const [keys] = listDetails(row);
   const counted = keys && "args" in keys ? keys.args[0] : undefined;
   const found = typeof counted === "object" && "value" in counted ? Number(counted.value) : 0;
   await session.close();

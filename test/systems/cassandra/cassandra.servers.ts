@@ -18,7 +18,7 @@ import { type OwnNeighbour, startOwn } from "../../../dev/servers/neighbours/nei
 import { python } from "../../../dev/servers/python";
 import { type Address, child, formatAddress, root } from "../../../src/core/address";
 import { SentLog } from "../../../src/core/contract/sent";
-import { getApiDetail, type Node, type Session } from "../../../src/core/contract/system";
+import { listDetails, type Node, type Session } from "../../../src/core/contract/system";
 import { english, renderAll } from "../../../src/core/text";
 import { LockMonitor, type LockMonitorParts } from "../../../src/features/locks/monitor";
 import { compileFilter } from "../../../src/features/search/filter";
@@ -224,7 +224,8 @@ describe("a real Cassandra", () => {
     assert.ok(rows.some(({ label, name }) => label === "\\n" && name === "\n"));
     const labels = async (...path: string[]) =>
       (await below(child(ZOO, ...path))).map(
-        ({ label, detail, apiDetail = detail }) => `${label} | ${renderAll(apiDetail, english()) ?? ""}`,
+        ({ label, detail = [], moreDetail = [] }) =>
+          `${label} | ${renderAll([...detail, ...moreDetail], english()) ?? ""}`,
       );
     assert.deepEqual((await labels("bytes")).sort(), ["0x61 | ", "0xff00fe | "]);
     assert.deepEqual((await labels("sorted")).sort(), [" · -5 | ", "only, static · 1 | shared: s"]);
@@ -369,7 +370,7 @@ describe("a real Cassandra", () => {
     const [node] = await below(child(ROOT, "token-ring"));
     assert.equal(node?.label, `127.0.0.1:${server.port}`);
     assert.match(
-      renderAll(getApiDetail(node), english()) ?? "",
+      renderAll(listDetails(node), english()) ?? "",
       /^datacenter1 \/ rack1 · [\d.]+ KB · 100\.0% of tokens$/,
     );
     assert.equal(facts(await session.check(NEVER)).Server, "Cassandra 5.0.6");

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { getApiDetail, type Node } from "../../../src/core/contract/system";
+import { listDetails, type Node } from "../../../src/core/contract/system";
 import type { Text } from "../../../src/core/text";
 import { say } from "../../support/session";
 import { detail } from "./opened";
@@ -16,7 +16,9 @@ export interface Row {
 
 /** What a row of ours says, in the words of the tool. */
 export function row(node: Node): Row {
-  const parts = [...(getApiDetail(node) ?? [])];
+  const parts = [...listDetails(node)];
+  // The tool does not count the entries of a directory.
+  if (node.expandable && node.detail?.length === 2) parts.shift();
   const length = node.readable ? figure(parts.shift(), "size") : 0n;
   const time = figure(parts.shift(), "age");
   const [owner = "", permission = "", replication] = parts.map(say);

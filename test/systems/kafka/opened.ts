@@ -1,5 +1,5 @@
 import { type Address, child, root } from "../../../src/core/address";
-import { getApiDetail, type Node, type Page, type Session, type Values } from "../../../src/core/contract/system";
+import { listDetails, type Node, type Page, type Session, type Values } from "../../../src/core/contract/system";
 import { english, renderAll } from "../../../src/core/text";
 import { kafka } from "../../../src/systems/kafka/system";
 import { NEVER, openSystem, type SessionOptions, using } from "../../support/session";
@@ -18,8 +18,8 @@ export const withSession = <T>(values: Values, options: Options, use: (session: 
 
 export const at = (...path: readonly string[]): Address => child(root("p", "kafka"), ...path);
 
-export const detail = (node: Pick<Node, "detail" | "apiDetail"> | undefined): string =>
-  renderAll(getApiDetail(node), english()) ?? "";
+export const detail = (node: Pick<Node, "detail" | "moreDetail"> | undefined): string =>
+  renderAll(listDetails(node), english()) ?? "";
 
 /** The rows as `label: detail`. */
 export const rows = (page: Page): Record<string, string> =>

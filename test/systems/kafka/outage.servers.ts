@@ -88,7 +88,7 @@ describe("a cluster whose broker goes away", () => {
     const dead = await freePort();
     const other = await opened({ brokers: [`localhost:${dead}`, tools.server.brokers[1] ?? ""] });
     try {
-      assert.match(detail(await other.find(at("topics", "split"), NEVER)), /^≤ 2 · 2 partitions/);
+      assert.match(detail(await other.find(at("topics", "split"), NEVER)), /^≤ 2 records · 2 partitions/);
     } finally {
       await other.close();
     }
@@ -131,7 +131,7 @@ describe("a cluster whose broker goes away", () => {
       assert.match(rows(topics).split ?? "", /messages unknown · 2 partitions/);
       assert.match(detail(records.nodes[0]), / · on one/);
       await assert.rejects(children("topics", "split", "1"), { code: "timeout" });
-      assert.equal(rows(await children("topics", "split"))["0"]?.split(" · ")[0], "≤ 1");
+      assert.equal(rows(await children("topics", "split"))["0"]?.split(" · ")[0], "≤ 1 record");
       // After a while the cluster takes the leadership from it.
       await searchesWhatAnswers(/broker 2 at localhost:\d+ did not respond|no leader/);
     } finally {

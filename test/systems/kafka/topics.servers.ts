@@ -84,9 +84,9 @@ describe("topics and partitions of a real cluster", () => {
   it("tells partitions, messages at most and replication of a topic", async () => {
     const page = await session.children(at("topics"), { limit: 10, filter: "topics.servers-*" }, NEVER);
     assert.deepEqual(rows(page), {
-      [CUT]: "≤ 4 · 1 partition · replication 1",
+      [CUT]: "≤ 4 records · 1 partition · replication 1",
       [EMPTY]: "empty · 2 partitions · replication 1",
-      [PLAIN]: "≤ 11 · 3 partitions · replication 1",
+      [PLAIN]: "≤ 11 records · 3 partitions · replication 1",
     });
   });
 
@@ -188,8 +188,8 @@ describe("topics and partitions of a real cluster", () => {
     await session.children(at("topics"), { limit: 100 }, NEVER);
     await tools.produce(CUT, [{ value: "later" }]);
     const page = await session.children(at("topics", CUT), { limit: 100 }, NEVER);
-    assert.match(detail(page.parent), /^≤ 5 · /);
-    assert.match(detail(page.nodes[0]), /^≤ 5 · /);
+    assert.match(detail(page.parent), /^≤ 5 records · /);
+    assert.match(detail(page.nodes[0]), /^≤ 5 records · /);
   });
 
   it("counts the topics anew with their rows, also under a filter", async () => {

@@ -6,7 +6,7 @@ import { memcached as memcachedServer, tellMemcached } from "../../../dev/server
 import { type OwnNeighbour, startOwn } from "../../../dev/servers/neighbours/neighbour";
 import { root } from "../../../src/core/address";
 import { SentLog } from "../../../src/core/contract/sent";
-import { getApiDetail, type Page, type Session } from "../../../src/core/contract/system";
+import { listDetails, type Page, type Session } from "../../../src/core/contract/system";
 import { isComplete } from "../../../src/core/coverage";
 import { memcached } from "../../../src/systems/memcached/system";
 import { NEVER, openSystem, say, using } from "../../support/session";
@@ -79,7 +79,7 @@ describe("a Memcached with many keys", () => {
 
 /** The server leaves out what is in use at that moment, also by its own thread that sorts items. */
 function assertAll({ nodes, coverage }: Page): void {
-  const [, keys = ""] = /^(?:≥ )?([\d,]+) keys$/.exec(say(getApiDetail(nodes[1])?.[0])) ?? [];
+  const [, keys = ""] = /^(?:≥ )?([\d,]+) keys$/.exec(say(listDetails(nodes[1])[0])) ?? [];
   const count = Number(keys.replaceAll(",", ""));
   assert.ok(count > KEYS * 0.99 && count <= KEYS, keys);
   assert.equal(isComplete(coverage), count === KEYS);

@@ -13,7 +13,7 @@ import {
 import { type OwnNeighbour, startOwn } from "../../../dev/servers/neighbours/neighbour";
 import { type Address, child, root } from "../../../src/core/address";
 import type { SearchQuery } from "../../../src/core/contract/search";
-import { getApiDetail, type Node, type Session } from "../../../src/core/contract/system";
+import { listDetails, type Node, type Session } from "../../../src/core/contract/system";
 import type { UsageEntry } from "../../../src/core/contract/usage";
 import { english, renderAll } from "../../../src/core/text";
 import { decodedLine } from "../../../src/core/values/decoded-json";
@@ -95,10 +95,10 @@ describe("a real Memcached", () => {
   keepsTheContract(() => session, namespaceAt(ROOT, "app:"));
 
   it("shows namespaces and keys with their time to live and size, after the slab classes", async () => {
-    const rows = (await rowsBelow(ROOT)).map((node) => `${node.label} ${renderAll(getApiDetail(node), english())}`);
+    const rows = (await rowsBelow(ROOT)).map((node) => `${node.label} ${renderAll(listDetails(node), english())}`);
     assert.match(rows[0] ?? "", /^Slab classes \d.* of 64 MB/);
     assert.ok(rows.includes("app: 39 keys"), rows.join("\n"));
-    assert.match(rows.at(-1) ?? "", /^~slabs no TTL · \d+ B$/);
+    assert.match(rows.at(-1) ?? "", /^~slabs \d+ B · no TTL$/);
     assert.match(rows.find((row) => row.startsWith("ttl")) ?? "", /^ttl TTL (2 h|1 h 59 min).* · \d+ B$/);
     const filtered = await session.children(namespaceAt(ROOT, "app:user:"), { limit: 9, filter: "*:1?" }, NEVER);
     assert.deepEqual([filtered.nodes.length, filtered.left], [9, 1]);
@@ -193,7 +193,7 @@ describe("a real Memcached", () => {
     socket.write(`${head.toString("latin1")}${key}\x80\x07${"\0".repeat(22)}`, "latin1");
     await socket.toArray();
     const row = (await rowsBelow(ROOT)).find(({ label }) => label === key);
-    assert.deepEqual([renderAll(getApiDetail(row), english()), row?.readable], ["unknown", false]);
+    assert.deepEqual([renderAll(listDetails(row), english()), row?.readable], ["unknown", false]);
   });
 
   it("measures every key, as large as the server says", async () => {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { child, root } from "../../../src/core/address";
 import { SentLog } from "../../../src/core/contract/sent";
-import { getApiDetail } from "../../../src/core/contract/system";
+import { listDetails } from "../../../src/core/contract/system";
 import { english, renderAll } from "../../../src/core/text";
 import { memcached } from "../../../src/systems/memcached/system";
 import { facts, NEVER, openSystem, say, using } from "../../support/session";
@@ -33,8 +33,8 @@ describe("Memcached before 1.6, as a fake that answers like it", () => {
     openSystem(memcached, "memcached", { server }, { sent, access: "edit", settings: { delimiter: "" } });
 
   for (const [version, list, rows] of [
-    ["1.5.22", `${LIST}END\r\n`, ["app:1 no TTL · 69 B", "b TTL 0 ms · 61 B"]],
-    ["1.4.33", SHORT, ["app:1 no TTL", "b TTL 0 ms"]],
+    ["1.5.22", `${LIST}END\r\n`, ["app:1 69 B · no TTL", "b may have expired · 61 B"]],
+    ["1.4.33", SHORT, ["app:1 no TTL", "b may have expired"]],
   ] as const) {
     it(`shows what the list of ${version} tells, and reads values by GETS only`, async () => {
       const sent = new SentLog();
@@ -42,7 +42,7 @@ describe("Memcached before 1.6, as a fake that answers like it", () => {
         using(open(server, sent), async (session) => {
           let page = await session.children(ROOT, { limit: 10 }, NEVER);
           while (page.coverage.gaps[0]) page = await session.children(ROOT, { limit: 10, resume: true }, NEVER);
-          const [, ...keys] = page.nodes.map((node) => `${node.label} ${renderAll(getApiDetail(node), english())}`);
+          const [, ...keys] = page.nodes.map((node) => `${node.label} ${renderAll(listDetails(node), english())}`);
           assert.deepEqual(keys, rows);
           assert.equal(facts(await session.describe(child(ROOT, "app:1"), NEVER))["Time to live"], "no TTL");
           assert.ok(!sent.after(0).some(({ operation }) => operation === "gets"));

@@ -3,7 +3,7 @@ import { PYMONGO, tellMongodb } from "../../../dev/servers/neighbours/mongodb";
 import { runPython } from "../../../dev/servers/python";
 import { type Address, child, root } from "../../../src/core/address";
 import type { SearchQuery } from "../../../src/core/contract/search";
-import { getApiDetail, type Session } from "../../../src/core/contract/system";
+import type { Session } from "../../../src/core/contract/system";
 import { documentsIn, valueAt } from "../../../src/systems/mongodb/bson/elements";
 import { mongodb } from "../../../src/systems/mongodb/system";
 import { NEVER, openSystem, type SessionOptions, say, using } from "../../support/session";
@@ -101,8 +101,8 @@ export function describeIdentifiers(port: () => number): void {
       assert.ok(row);
       const _id = { $binary: { base64: CSHARP_BYTES, subType: "03" } };
       assert.deepEqual(
-        [say(row.title), row.detail?.map(say), row.label, getApiDetail(row)?.map(say)],
-        [`≈ CSUUID("${GUID}")`, ["v: 0", `BinData(3, "${CSHARP_BYTES}")`], JSON.stringify(_id), ["v: 0"]],
+        [say(row.title), row.detail?.map(say), row.label],
+        [`≈ CSUUID("${GUID}")`, ["v: 0", `BinData(3, "${CSHARP_BYTES}")`], JSON.stringify(_id)],
       );
       assert.deepEqual(JSON.parse(await displayed(session, row.address))._id, {
         ..._id,

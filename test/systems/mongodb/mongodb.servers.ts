@@ -10,7 +10,7 @@ import type { OwnNeighbour } from "../../../dev/servers/neighbours/neighbour";
 import { python, runPython } from "../../../dev/servers/python";
 import { type Address, child, root } from "../../../src/core/address";
 import { SentLog } from "../../../src/core/contract/sent";
-import { getApiDetail, type Node, type Session } from "../../../src/core/contract/system";
+import { listDetails, type Node, type Session } from "../../../src/core/contract/system";
 import { english, renderAll } from "../../../src/core/text";
 import { parseDocument } from "../../../src/systems/mongodb/bson/parse";
 import { joinElements, stringValue } from "../../../src/systems/mongodb/bson/write";
@@ -156,7 +156,7 @@ describeMongodb("a real MongoDB", () => {
 
   it("shows the shop as a person looks for it", async () => {
     const rows = (await all(session, child(ROOT, "shop"))).map(
-      (node) => `${node.label} ${renderAll(getApiDetail(node), english())}`,
+      (node) => `${node.label} ${renderAll(listDetails(node), english())}`,
     );
     assert.deepEqual(
       rows.map((row) => row.replace(/ · [\d.,]+ K?B/, "")),
@@ -171,7 +171,7 @@ describeMongodb("a real MongoDB", () => {
     );
     const product = await session.find(child(ROOT, "shop", "products", "P-1002"), NEVER);
     assert.equal(
-      renderAll(getApiDetail(product), english()),
+      renderAll(listDetails(product), english()),
       "name: 龙井茶 · price: 18.29 · stock: 37 · weight: 0.5 · photo: 7 B",
     );
   });

@@ -100,9 +100,9 @@ export function browses(server: () => OwnNeighbour): void {
   it("shows the queues with the figures of rabbitmqctl", async () => {
     const listed = await ctl("list_queues", "name", "messages_ready", "consumers", "type");
     const expected = listed.map(({ name, messages_ready: ready, consumers, type }) => {
-      const messages = type === "stream" ? `${ready} kept` : ready ? `${ready} ready` : "no messages";
+      const messages = type === "stream" ? `${ready} kept` : ready ? `${ready} ready` : "empty";
       const kind = type === "classic" ? "" : ` · ${type}`;
-      return `${name}: ${messages} · ${consumers ? `consumers: ${consumers}` : "no consumers"}${kind}`;
+      return `${name}: ${messages} · ${consumers || "no"} consumer${consumers === 1 ? "" : "s"}${kind}`;
     });
     assert.ok(expected.includes("payments.failed: 5 ready · no consumers"), expected.join("\n"));
     const rows = await allRows(session, child(shop, "queues"));
@@ -271,7 +271,7 @@ export function browses(server: () => OwnNeighbour): void {
       // The server tells of them with its next statistics.
       const row = await eventually("the connection", find, (found) => found !== undefined);
       assert.ok(row);
-      const told = "Channel 1: consumers: 1 · 7 unacknowledged · prefetch 7";
+      const told = "Channel 1: 7 unacked · 1 consumer · prefetch 7";
       const [only] = await eventually(
         "the channel",
         () => allRows(session, row.address),

@@ -12,8 +12,8 @@ export const opened = ({ port }: Pick<OwnNeighbour, "port">, options: SessionOpt
   openSystem(rabbitmq, "rabbitmq", { url: `http://127.0.0.1:${port}` }, options);
 
 /** `mail: 3 ready · no consumers` */
-export const rowText = ({ label, detail = [], apiDetail = detail }: Node): string =>
-  `${label}: ${apiDetail.map(say).join(" · ")}`;
+export const rowText = ({ label, detail = [], moreDetail = [] }: Node): string =>
+  `${label}: ${[...detail, ...moreDetail].map(say).join(" · ")}`;
 
 /** All rows below an address, in pages of this size. */
 export async function allRows(session: Session, parent: Address, limit = 500, filter?: string) {

@@ -173,7 +173,7 @@ describe("a Redis that comes and goes", () => {
     const local = await ownServer(["--unixsocket", "redis.sock"]);
     try {
       await withSession({ url: `unix://${local.dir}/redis.sock?db=2` }, {}, async (session) => {
-        assert.deepEqual(rowsOf(await allRows(session, ROOT)), ["db0: 0 keys", "db2: 0 keys"]);
+        assert.deepEqual(rowsOf(await allRows(session, ROOT)), ["db0: 0 keys", "db2: 0 keys · default"]);
       });
     } finally {
       await local.stop();

@@ -127,9 +127,11 @@ describe("the levels of a real Redis", () => {
       rows.map(async (row) => say(size(Number(await client.memory("USAGE", row.label))))),
     );
     assert.deepEqual(
-      rowsOf(rows).map((row) => row.replace(/59 min \d+ s|1 h/, "1 h")),
-      rows.map(
-        (row, i) => `${row.label}: ${row.label === "string" ? "TTL 1 h" : "no TTL"} · ${sizes[i]} · ${row.label}`,
+      rowsOf(rows).map((row) => row.replace(/(59|60) min/, "1 h")),
+      rows.map(({ label }, i) =>
+        label === "string"
+          ? `string: TTL 1 h · ${sizes[i]} · string`
+          : `${label}: ${label === "stream" ? "~" : ""}${sizes[i]} · no TTL · ${label}`,
       ),
     );
   });

@@ -27,7 +27,7 @@ describe("a Redis 6.2", () => {
     try {
       const [namespace, key] = rowsOf(await allRows(session, database(0)));
       assert.equal(namespace, "app:: 2 keys");
-      assert.match(key ?? "", /^greeting: no TTL · .* · string$/);
+      assert.match(key ?? "", /^greeting: .* · no TTL · string$/);
       const { bytes } = await session.read(keyAt(0, "greeting"), { offset: 0, length: 100 }, NEVER);
       assert.equal(Buffer.from(bytes).toString(), "hello");
     } finally {

@@ -1,6 +1,6 @@
 import { type Address, child, root } from "../../../src/core/address";
 import {
-  getApiDetail,
+  listDetails,
   type Node,
   type Page,
   type PageRequest,
@@ -64,6 +64,6 @@ export const rowsOf = (nodes: readonly Node[]): string[] =>
     .filter(({ kind }) => kind !== "redis.report" && kind !== "redis.channels")
     .map((node) => `${node.label}: ${details(node)}`);
 
-export const details = (node: Node | undefined): string => renderAll(getApiDetail(node), english()) ?? "";
+export const details = (node: Node | undefined): string => renderAll(listDetails(node), english()) ?? "";
 
 export const partialText = (page: Page): string => say(page.coverage.gaps[0]?.why);

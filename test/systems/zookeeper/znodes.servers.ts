@@ -113,10 +113,10 @@ describe("a real ZooKeeper", () => {
   it("shows what a znode ends with", async () => {
     const { nodes } = await session.children(child(ROOT, "kinds"), { limit: 10 }, NEVER);
     const rows = Object.fromEntries(
-      nodes.map(({ label, detail, apiDetail = detail }) => [label, renderAll(apiDetail, english())]),
+      nodes.map(({ label, detail = [], moreDetail = [] }) => [label, renderAll([...detail, ...moreDetail], english())]),
     );
     const id = await holder.ask("w", "session");
-    assert.equal(rows.ephemeral, `2 B · session ${id} · just now`);
+    assert.equal(rows.ephemeral, `2 B · ephemeral · session ${id} · just now`);
     const about = await described(child(ROOT, "kinds", "ephemeral"));
     assert.equal(about.Ephemeral, `ends with the session ${id}`);
   });

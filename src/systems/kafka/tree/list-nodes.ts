@@ -66,10 +66,11 @@ export function shownTopics(call: CallContext, topics: readonly Topic[]): readon
 
 export function brokersNode(call: CallContext, { metadata, brokers }: Brokers): Node {
   const up = metadata.brokers.length;
-  const node = listNode(call, "brokers", count(up));
-  return up === brokers.length
-    ? node
-    : { ...node, apiDetail: node.detail, detail: [text("{0} of {1}", count(up), count(brokers.length))] };
+  return listNode(
+    call,
+    "brokers",
+    up === brokers.length ? count(up) : text("{0} of {1}", count(up), count(brokers.length)),
+  );
 }
 
 /** @param list absent: it could not be read */

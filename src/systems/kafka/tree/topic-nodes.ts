@@ -63,13 +63,12 @@ function topicNode(call: CallContext, topic: Topic, extent: Extents["extent"]): 
   const { name, partitions } = topic;
   const trouble = topicTrouble(topic);
   const maxRecords = maxRecordCount(partitions.map(({ index }) => extent(name, index)));
-  const rest = [partitionsText(partitions.length), ...replicationText(topic)];
   return {
     address: addressIn(call, "topics", name),
     kind: "kafka.topic",
     label: name,
-    apiDetail: [...trouble, spanText(maxRecords), ...rest],
     detail: [...trouble, recordsText(maxRecords)],
+    moreDetail: [partitionsText(partitions.length), ...replicationText(topic)],
     icon: isInternal(topic) ? "gear" : "output",
     ...(trouble.length ? { tone: "warning" } : isInternal(topic) ? { tone: "muted" } : {}),
     expandable: partitions.length > 0,
@@ -96,14 +95,10 @@ export function topicTrouble(topic: Topic): Text[] {
 export const partitionsText = (partitions: number): Text =>
   partitions === 1 ? text("1 partition") : text("{0} partitions", count(partitions));
 
-function spanText(maxRecords: bigint | undefined): Text {
-  if (maxRecords === undefined) return text("messages unknown");
-  return maxRecords === 0n ? text("empty") : text("≤ {0}", count(maxRecords));
-}
-
-/** `spanText` for the tree. Offsets give only an upper bound, since compaction and transaction markers leave gaps. */
+/** Offsets give only an upper bound, since compaction and transaction markers leave gaps. */
 function recordsText(maxRecords: bigint | undefined): Text {
-  if (!maxRecords) return spanText(maxRecords);
+  if (maxRecords === undefined) return text("messages unknown");
+  if (maxRecords === 0n) return text("empty");
   return plural(maxRecords, "≤ 1 record", "≤ {0} records");
 }
 
@@ -199,9 +194,7 @@ export async function findPartition(call: CallContext, topic: Topic, index: numb
 export function partitionNode(call: CallContext, topic: string, partition: Partition, extent: Extent): Node {
   const trouble = describeTrouble(partition);
   const maxRecords = maxRecordCount([extent]);
-  const detail = [
-    ...(trouble ? [trouble] : []),
-    spanText(maxRecords),
+  const moreDetail = [
     ...offsetTexts(extent),
     ...(isLed(partition) ? [text("leader {0}", partition.leader)] : []),
     ...(hidesReplicas(partition)
@@ -212,8 +205,8 @@ export function partitionNode(call: CallContext, topic: string, partition: Parti
     address: addressIn(call, "topics", topic, String(partition.index)),
     kind: "kafka.partition",
     label: String(partition.index),
-    apiDetail: detail,
     detail: [...(trouble ? [trouble] : []), recordsText(maxRecords)],
+    moreDetail,
     icon: "layers",
     opens: "search",
     ...(trouble ? { tone: isLed(partition) ? "warning" : "error" } : {}),

@@ -2,7 +2,7 @@ import { type Address, child, formatAddress } from "../../../core/address";
 import { shown, utf8 } from "../../../core/bytes";
 import type { Gap } from "../../../core/contract/coverage";
 import type { Fact } from "../../../core/contract/fact";
-import { getApiDetail, type Node, type Page, type PageRequest, type Suggestion } from "../../../core/contract/system";
+import type { Node, Page, PageRequest, Suggestion } from "../../../core/contract/system";
 import { coverageOf } from "../../../core/coverage";
 import { inSlices, throwIfAborted } from "../../../core/deadline";
 import { Failure, isFailure, nothingAt } from "../../../core/failure";
@@ -36,6 +36,7 @@ const TIMEOUT_MS = 700;
 
 /** The first detail of a key that was deleted or has expired since the scan. A poll leaves its row out. */
 export const GONE = text("gone");
+const NO_KEYS_YET = text("no keys found yet");
 const OUTDATED_COUNT = text("Keys were added or deleted since the scan.");
 
 /** The names that are known at the moment. */
@@ -194,12 +195,16 @@ export class NameTree {
       if (isFailure(row)) throw row;
       return row?.readable ? row : undefined;
     }
+    const counted = await this.countKeys(target.prefix, signal);
+    if (counted.keys === 0 && !counted.isLowerBound) return undefined;
+    const node = this.namespaceNode(target.prefix, counted);
+    return counted.keys ? node : { ...node, detail: [NO_KEYS_YET], tone: "muted" };
+  }
+
+  private async countKeys(prefix: Uint8Array, signal: AbortSignal): Promise<KeyCount> {
     const { view, gaps = [], isEstimate } = await this.options.names({}, signal);
     throwIfAborted(signal);
-    const keys = countBelow(view.names, target.prefix);
-    if (keys === 0 && !gaps.length) return undefined;
-    const node = this.namespaceNode(target.prefix, { keys, isLowerBound: gaps.length > 0, isEstimate });
-    return keys > 0 ? node : { ...node, detail: [text("no keys found yet")], apiDetail: undefined, tone: "muted" };
+    return { keys: countBelow(view.names, prefix), isLowerBound: gaps.length > 0, isEstimate };
   }
 
   ancestors(address: Address): readonly Address[] {
@@ -210,11 +215,12 @@ export class NameTree {
   }
 
   async describeNamespace(prefix: Uint8Array, signal: AbortSignal): Promise<readonly Fact[]> {
-    const node = await this.find(namespaceAt(this.options.top, prefix), signal);
+    const counted = await this.countKeys(prefix, signal);
+    const { keys, isLowerBound, isEstimate } = counted;
     return [
       { label: text("Prefix"), value: verbatim(shown(prefix)) },
-      { label: text("Keys"), value: getApiDetail(node)?.[0] ?? count(0), isSelfExplanatory: node !== undefined },
-      ...(node?.apiDetail ? [{ label: text("Estimate"), value: OUTDATED_COUNT }] : []),
+      { label: text("Keys"), value: !keys && isLowerBound ? NO_KEYS_YET : countText(counted), isSelfExplanatory: true },
+      ...(isEstimate && !isLowerBound ? [{ label: text("Estimate"), value: OUTDATED_COUNT }] : []),
     ];
   }
 
@@ -259,15 +265,11 @@ export class NameTree {
     const length = shownAbove < JAVA_HEADER ? javaNameLength(prefix) : undefined;
     // Java stores the length before the text, so names of different length are in different namespaces.
     const notes = length === undefined ? [] : [text("Java names of {0}", size(length))];
-    const detail = [countText(keys), ...notes];
     return {
       address: namespaceAt(top, prefix),
       kind: `${system}.namespace`,
       ...labelBelow(prefix, shownAbove),
-      detail,
-      ...(keys.isEstimate && !keys.isLowerBound
-        ? { detail: [text("~{0}", countText(keys)), ...notes], apiDetail: detail }
-        : {}),
+      detail: [keys.isEstimate && !keys.isLowerBound ? text("~{0}", countText(keys)) : countText(keys), ...notes],
       icon: "folder",
       expandable: true,
       readable: false,

@@ -89,15 +89,14 @@ export function keyNode(
   const isGone = item === "gone";
   const known = isGone ? undefined : item;
   const ttl = known?.ttl ?? -1;
-  const rest = formatDetail({ ...known, ttl: undefined });
   const isReadable = !isGone && isAskable;
-  const apiDetail = isGone ? [GONE] : isAskable ? formatDetail(known) : [text("unknown")];
+  const facts = [...(ttl < 0 ? [] : [expiry(Date.now() + ttl)]), ...formatDetail(known)];
   return {
     address: child(top, key),
     kind: "memcached.key",
     ...labelBelow(key, above),
-    detail: ttl > 0 ? [expiry(Date.now() + ttl), ...rest] : ttl < 0 && known && isAskable ? rest : apiDetail,
-    apiDetail,
+    detail: isGone ? [GONE] : isAskable ? facts : [text("unknown")],
+    ...(isReadable && known?.ttl !== undefined && ttl < 0 && { moreDetail: [text("no TTL")] }),
     icon: isReadable ? "symbol-key" : "circle-slash",
     ...(isReadable ? { hasBytes: true, copyable: true } : { tone: "muted" as const }),
     expandable: false,
@@ -108,11 +107,7 @@ export function keyNode(
 
 function formatDetail(item: Item = {}): readonly Text[] {
   const { memory, flags } = item;
-  return [
-    ttlText(item) ?? [],
-    memory === undefined ? [] : size(memory),
-    flags ? text("flags {0}", `${flags}`) : [],
-  ].flat();
+  return [memory === undefined ? [] : size(memory), flags ? text("flags {0}", `${flags}`) : []].flat();
 }
 
 /** The status of an item. Without its CAS value, as on a server that was started with `-C`, nothing tells of a change. */

@@ -85,14 +85,15 @@ async function collectionNodes(
 
 function collectionNode(parent: Address, { name, type }: Listed, known: Statistics | Failure | undefined): Node {
   const label = shown(name);
-  const detail = formatDetail(type, known);
+  const facts = formatDetail(type, known);
+  // A time series has its size instead of a count.
+  const shownFacts = type === "timeseries" ? 2 : 1;
   return {
     address: child(parent, name),
     kind: type === "view" ? "mongodb.view" : "mongodb.collection",
     label,
-    apiDetail: detail,
-    // A time series has its size instead of a count.
-    detail: detail.slice(0, type === "timeseries" ? 2 : 1),
+    detail: facts.slice(0, shownFacts),
+    moreDetail: facts.slice(shownFacts),
     icon: type === "view" ? "eye" : type === "timeseries" ? "graph-line" : "files",
     ...(label.startsWith("system.") ? { tone: "muted" } : {}),
     expandable: true,

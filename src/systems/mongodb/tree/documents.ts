@@ -31,7 +31,7 @@ export function documentNode(
   const whole = id ? idText(id) : time ? formatTime(time) : `[${index}]`;
   const label = clip(shown(whole), MAX_LABEL_LENGTH);
   const formatUuid = (value: BsonValue, field: string) => uuids.format(value, `${collection}.${field}`);
-  const { detail, display } = summarizeDocument(document, formatUuid, time);
+  const fields = summarizeDocument(document, formatUuid, time);
   const legacyId = id && uuidIn(id, LEGACY_UUID);
   const title = time
     ? ((id && formatOldDate(time)) ?? formatTime(time))
@@ -45,8 +45,7 @@ export function documentNode(
     label,
     ...(title || !id ? { title: verbatim(title ?? label) } : {}),
     ...(typeof whole === "string" && whole !== label ? { name: whole } : {}),
-    detail,
-    ...(display || legacyId ? { detail: [...(display ?? detail), ...bytes], apiDetail: detail } : {}),
+    detail: [...fields, ...bytes],
     icon: "json",
     expandable: false,
     readable: true,
@@ -77,19 +76,20 @@ function summarizeDocument(
   document: Buffer,
   formatUuid: (value: BsonValue, field: string) => string | undefined,
   time: BsonValue | undefined,
-) {
-  const detail: Text[] = [];
-  const display: Text[] = [];
+): readonly Text[] {
+  const parts: Text[] = [];
+  let seen = 0;
   eachElement(document, ({ name, ...value }) => {
     const label = clip(shown(name.subarray(0, 4 * MAX_VALUE_LENGTH)), MAX_VALUE_LENGTH);
     if (label === "_id") return false;
     const isBinary = value.type === TYPE.binary;
-    const part = text("{0}: {1}", label, isBinary ? size(value.bytes.length - 5) : shortText(value));
-    const readable = isBinary ? formatUuid(value, name.toString()) : formatOldDate(value);
-    if (!isSame(value, time)) display.push(readable ? text("{0}: {1}", label, readable) : part);
-    return detail.push(part) === MAX_SHOWN_FIELDS;
+    const readable = isBinary
+      ? (formatUuid(value, name.toString()) ?? size(value.bytes.length - 5))
+      : formatOldDate(value);
+    if (!isSame(value, time)) parts.push(text("{0}: {1}", label, readable ?? shortText(value)));
+    return ++seen === MAX_SHOWN_FIELDS;
   });
-  return { detail, display: detail.some((part, at) => part !== display[at]) ? display : undefined };
+  return parts;
 }
 
 /** A date that Extended JSON has as a number, in ISO 8601. Undefined for any other value. */

@@ -23,8 +23,7 @@ export function vhostNode(top: Address, fields: Fields): Node {
     address: child(top, name),
     kind: "rabbitmq.vhost",
     ...named(name),
-    apiDetail: waiting(ready, unacknowledged),
-    detail: waitingBriefly(ready, unacknowledged),
+    detail: waiting(ready, unacknowledged),
     icon: "folder-library",
     expandable: true,
     readable: false,
@@ -32,20 +31,18 @@ export function vhostNode(top: Address, fields: Fields): Node {
   };
 }
 
+/** Uses the words of RabbitMQ's own management page. */
 function waiting(ready: number | undefined, unacknowledged: number | undefined): readonly Text[] {
   if (ready === undefined) return [text("messages unknown")];
-  if (!ready && !unacknowledged) return [text("no messages")];
+  if (!ready && !unacknowledged) return [text("empty")];
   return [
     ...(ready ? [text("{0} ready", count(ready))] : []),
-    ...(unacknowledged ? [text("{0} unacknowledged", count(unacknowledged))] : []),
+    ...(unacknowledged ? [text("{0} unacked", count(unacknowledged))] : []),
   ];
 }
 
-/** `waiting` for the tree, in the words of RabbitMQ's own management page. */
-function waitingBriefly(ready: number | undefined, unacknowledged: number | undefined): readonly Text[] {
-  if (ready === undefined || !unacknowledged) return ready === 0 ? [text("empty")] : waiting(ready, 0);
-  return [...(ready ? waiting(ready, 0) : []), text("{0} unacked", count(unacknowledged))];
-}
+const consumersText = (consumers: number): Text =>
+  consumers ? plural(consumers, "1 consumer", "{0} consumers") : text("no consumers");
 
 const LISTS = {
   queues: { label: "Queues", title: text("Queues"), icon: "inbox", role: text("list of queues"), opens: "queues" },
@@ -80,16 +77,14 @@ export function queueNode(list: Address, queue: Queue): Node {
     address: child(list, name),
     kind: "rabbitmq.queue",
     ...named(name),
-    apiDetail: [
-      ...trouble,
-      ...(kept ?? waiting(ready, unacknowledged)),
-      ...(consumers === undefined ? [] : [consumers ? text("consumers: {0}", count(consumers)) : text("no consumers")]),
-      ...(type === "classic" || !type ? [] : [verbatim(type)]),
-    ],
     detail: [
       ...trouble,
-      ...(kept ?? waitingBriefly(ready, unacknowledged)),
+      ...(kept ?? waiting(ready, unacknowledged)),
       ...(tone === "warning" ? [text("no consumers")] : []),
+    ],
+    moreDetail: [
+      ...(consumers === undefined || tone === "warning" ? [] : [consumersText(consumers)]),
+      ...(type === "classic" || !type ? [] : [verbatim(type)]),
     ],
     icon: type === "stream" ? "list-ordered" : "inbox",
     ...(tone ? { tone } : {}),
@@ -177,19 +172,13 @@ export function connectionNode(list: Address, fields: Fields): Node {
     kind: "rabbitmq.connection",
     label,
     ...(label === name ? {} : { name }),
-    apiDetail: [
-      ...trouble,
-      verbatim(shown(textIn(fields, "user"))),
-      ...(label === name
-        ? []
-        : [verbatim(`${shown(textIn(fields, "peer_host"))}:${numberIn(fields, "peer_port") ?? "?"}`)]),
-      text("channels: {0}", figure(channels)),
-    ],
     detail: [
       ...trouble,
       ...(channels === undefined ? [] : [plural(channels, "1 channel", "{0} channels")]),
       verbatim(shown(textIn(fields, "user"))),
     ],
+    moreDetail:
+      label === name ? [] : [verbatim(`${shown(textIn(fields, "peer_host"))}:${numberIn(fields, "peer_port") ?? "?"}`)],
     icon: "plug",
     ...(/^block/.test(state) ? { tone: "warning" as const } : {}),
     expandable: true,
@@ -202,25 +191,17 @@ export function channelNode(connection: Address, fields: Fields): Node {
   const number = `${numberIn(fields, "number") ?? "?"}`;
   const prefetch = numberIn(fields, "prefetch_count");
   const [consumers, unacknowledged] = [numberIn(fields, "consumer_count"), numberIn(fields, "messages_unacknowledged")];
-  const apiDetail = [
-    text("consumers: {0}", figure(consumers)),
-    text("{0} unacknowledged", figure(unacknowledged)),
-    ...(prefetch ? [text("prefetch {0}", count(prefetch))] : []),
-  ];
   return {
     address: child(connection, number),
     kind: "rabbitmq.channel",
     label: `Channel ${number}`,
     title: text("Channel {0}", number),
     name: textIn(fields, "name"),
-    detail:
-      consumers === undefined
-        ? apiDetail
-        : [
-            ...(unacknowledged ? waitingBriefly(0, unacknowledged) : []),
-            plural(consumers, "1 consumer", "{0} consumers"),
-          ],
-    apiDetail,
+    detail: [
+      ...(unacknowledged ? waiting(0, unacknowledged) : []),
+      consumers === undefined ? text("consumers: {0}", figure(consumers)) : consumersText(consumers),
+    ],
+    moreDetail: prefetch ? [text("prefetch {0}", count(prefetch))] : [],
     icon: "symbol-event",
     expandable: false,
     readable: true,

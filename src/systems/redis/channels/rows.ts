@@ -5,7 +5,7 @@ import type { Fact } from "../../../core/contract/fact";
 import type { Node, Page, PageRequest } from "../../../core/contract/system";
 import { coverageOf, gap } from "../../../core/coverage";
 import { Failure, hasCode, isFailure, orFailure } from "../../../core/failure";
-import { count, plural, type Text, text, verbatim } from "../../../core/text";
+import { plural, type Text, text, verbatim } from "../../../core/text";
 import { buildPage, compareNames, filtered, sliceNames } from "../../kit/paging";
 import { type Command, fullName } from "../allowed";
 import type { Opened } from "../client/connect";
@@ -100,7 +100,6 @@ export async function channelNodes(
       detail: notes,
       ...(subscribers && {
         detail: [withBound(plural(subscribers.total, "1 subscriber", "{0} subscribers"), subscribers), ...notes],
-        apiDetail: [text("Subscribers: {0}", withBound(count(subscribers.total), subscribers)), ...notes],
       }),
       icon: "broadcast",
       expandable: false,

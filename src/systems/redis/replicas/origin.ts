@@ -29,8 +29,7 @@ export const withOrigin = <T extends object>(result: T, origin: ReadSource | und
 export function labelRow(node: Node, origin: ReadSource | undefined): Node {
   if (!origin) return node;
   const label = origin.isReplica ? text("replica") : text("primary");
-  const { detail = [], apiDetail } = node;
-  return { ...node, detail: [label, ...detail], ...(apiDetail && { apiDetail: [label, ...apiDetail] }) };
+  return { ...node, detail: [label, ...(node.detail ?? [])] };
 }
 
 export function labelPage(page: Page, origin: ReadSource | undefined): Page {

@@ -23,9 +23,8 @@ export function databaseNode(root: Address, db: number, home: number, keys: KeyC
     address: child(root, `${db}`),
     kind: "redis.database",
     label: `db${db}`,
-    detail: [countText(keys)],
     // Database 0 is what every client uses unless told otherwise, so it needs no mark.
-    ...(db === home && home > 0 ? { detail: [countText(keys), text("default")], apiDetail: [countText(keys)] } : {}),
+    detail: [countText(keys), ...(db === home && home > 0 ? [text("default")] : [])],
     icon: "database",
     ...(keys.keys === 0 ? { tone: "muted" as const } : {}),
     expandable: true,

@@ -17,13 +17,12 @@ export function keyNode(database: Address, key: Uint8Array, above: number, look:
   // Deeper in the tree, the parent row already says so.
   const notes = above === 0 && javaNameLength(key) !== undefined ? [text("Java name")] : [];
   const style = TYPES[look.type ?? ""];
-  const apiDetail = [...(gone ? [GONE] : formatDetail(look)), ...notes];
   return {
     address: child(database, key),
     ...getKeyTraits(look.type),
     ...labelBelow(key, above),
-    detail: gone || look.denied ? apiDetail : [...formatRow(look), ...notes],
-    apiDetail,
+    detail: [...(gone ? [GONE] : formatDetail(look)), ...notes],
+    ...(!gone && !look.denied && { moreDetail: formatImplied(look) }),
     icon: gone ? "circle-slash" : (style?.icon ?? "symbol-key"),
     ...(style && { iconColor: style.color }),
     ...(gone || look.denied ? { tone: "muted" as const } : {}),
@@ -64,20 +63,18 @@ export function longNamesNode(
 export const longNamesText = (): Text =>
   text("Names of {0} or more are truncated, and their keys cannot be opened here.", size(MIN_LONG_NAME_BYTES));
 
+/** A TTL is shown only if there is one, and counts down. Only a type without an icon is named. */
 function formatDetail({ type, ttl, memory, denied }: KeySummary): readonly Text[] {
   if (denied) return [text("access denied")];
-  const parts: Text[] = [];
-  if (ttl !== undefined) parts.push(ttlText(ttl));
-  if (memory !== undefined) parts.push(size(memory));
-  if (type !== undefined) parts.push(verbatim(shown(type)));
-  return parts;
+  return [
+    ...(ttl === undefined || ttl < 0 ? [] : [expiry(Date.now() + ttl)]),
+    ...(memory === undefined ? [] : [formatMemory(type, memory)]),
+    ...(type === undefined || TYPES[type] ? [] : [verbatim(shown(type))]),
+  ];
 }
 
-/** The detail in a tree: a TTL is shown only if there is one, and counts down. Only a type without an icon is named. */
-function formatRow({ type, ttl, memory }: KeySummary): readonly Text[] {
-  const rest = [
-    ...(memory === undefined ? [] : [formatMemory(type, memory)]),
-    ...formatDetail({ type: TYPES[type ?? ""] ? undefined : type }),
-  ];
-  return ttl === undefined || ttl < 0 ? rest : [expiry(Date.now() + ttl), ...rest];
-}
+/** What the sidebar says by an icon, or by saying nothing. */
+const formatImplied = ({ type, ttl }: KeySummary): readonly Text[] => [
+  ...(ttl !== undefined && ttl < 0 ? [ttlText(ttl)] : []),
+  ...(type !== undefined && TYPES[type] ? [verbatim(type)] : []),
+];

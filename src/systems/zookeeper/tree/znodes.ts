@@ -37,9 +37,9 @@ export function znodeRow(address: Address, path: ZnodePath, stat: Stat | Failure
   const modified = stat.changedAt ? [age(stat.changedAt)] : [];
   return {
     ...common,
-    apiDetail: [...content, ...session, ...modified],
     // The time is that of the data, which would mislead beside a number of children.
     detail: stat.children ? content : [...content, ...(session.length ? [text("ephemeral")] : modified)],
+    moreDetail: [...session, ...(stat.children || session.length ? modified : [])],
     icon: stat.session !== undefined ? "pulse" : stat.children ? "folder" : "file",
     expandable: stat.children > 0,
     readable: true,

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { getApiDetail } from "../../../../src/core/contract/system";
+import { listDetails } from "../../../../src/core/contract/system";
 import { type FileStatus, parseStatus } from "../../../../src/systems/hdfs/client/path";
 import { partName } from "../../../../src/systems/hdfs/edits/transfer/local-files";
 import { buildNode, childNode } from "../../../../src/systems/hdfs/tree/nodes";
@@ -24,7 +24,7 @@ describe("a row of HDFS", () => {
       replication: 3,
     };
     const node = childNode(at("d"), status(file));
-    assert.equal(detail(getApiDetail(node)), "1.5 MB · 5m ago · li · rw-r----- · replication 3");
+    assert.equal(detail(listDetails(node)), "1.5 MB · 5m ago · li · rw-r----- · replication 3");
     assert.equal(detail(node.detail), "1.5 MB · 5m ago");
     assert.deepEqual([node.kind, node.icon, node.expandable, node.readable], ["hdfs.file", "file", false, true]);
     assert.deepEqual(node.address.path, ["d", "x"]);
@@ -56,7 +56,7 @@ describe("a row of HDFS", () => {
   });
 
   it("of what an interrupted upload has left says so first", () => {
-    const row = (name: string) => detail(getApiDetail(childNode(at("d"), status({ pathSuffix: name, length: 5 }))));
+    const row = (name: string) => detail(listDetails(childNode(at("d"), status({ pathSuffix: name, length: 5 }))));
     assert.equal(row(partName("data.csv")), "unfinished upload · 5 B");
     assert.equal(row(partName("long".repeat(100))), "unfinished upload · 5 B");
     assert.equal(row("data.csv.part"), "5 B");
@@ -69,21 +69,21 @@ describe("a row of HDFS", () => {
       at(),
       status({ type: "DIRECTORY", modificationTime: fiveMinutesAgo(), owner: "li", permission: "1777" }),
     );
-    assert.equal(detail(getApiDetail(node)), "5m ago · li · rwxrwxrwt");
+    assert.equal(detail(listDetails(node)), "5m ago · li · rwxrwxrwt");
     assert.deepEqual([node.kind, node.icon, node.expandable, node.readable], ["hdfs.directory", "folder", true, false]);
     assert.equal(say(node.role), "directory");
   });
 
   it("of a link says where it leads", () => {
     const node = childNode(at(), status({ type: "SYMLINK", symlink: "/data/\u202ecurrent", owner: "li" }));
-    assert.equal(detail(getApiDetail(node)), "→ /data/\\u{202e}current · li");
+    assert.equal(detail(listDetails(node)), "→ /data/\\u{202e}current · li");
     assert.deepEqual([node.kind, node.expandable, node.readable], ["hdfs.symlink", false, false]);
   });
 
   it("leaves out what the server did not say", () => {
-    assert.equal(detail(getApiDetail(childNode(at(), status({})))), "");
+    assert.equal(detail(listDetails(childNode(at(), status({})))), "");
     assert.equal(
-      detail(getApiDetail(childNode(at(), status({ length: 0, modificationTime: 0, replication: 0 })))),
+      detail(listDetails(childNode(at(), status({ length: 0, modificationTime: 0, replication: 0 })))),
       "0 B",
     );
   });

@@ -85,11 +85,14 @@ describe("consumer groups of a real cluster", () => {
       );
     const found = rows(await session.children(at("groups"), { limit: 100, filter: "groups.servers" }, NEVER));
     const ours = Object.entries(found).filter(([id]) => id !== SHARE);
-    assert.deepEqual(Object.fromEntries(ours.map(([id, row]) => [id, row.split(" · ")[0]])), printed(states));
+    assert.deepEqual(
+      Object.fromEntries(ours.map(([id, row]) => [id, row.split(" · ")[0]?.replace("no members", "Empty")])),
+      printed(states),
+    );
     const lower = Object.entries(printed(types)).map(([id, type]) => [id, String(type).toLowerCase()]);
     assert.deepEqual(Object.fromEntries(ours.map(([id, row]) => [id, row.split(" · ")[1]])), Object.fromEntries(lower));
     assert.equal(found[SHARE], "Stable · share");
-    assert.equal(found[EMPTY], "Empty · classic");
+    assert.equal(found[EMPTY], "no members · classic");
   });
 
   it("pages and filters groups", async () => {
@@ -113,7 +116,7 @@ describe("consumer groups of a real cluster", () => {
     for (const id of [CLASSIC, NASTY, CONSUMER, SHARE]) {
       const { nodes } = await session.children(at("groups", id), { limit: 10 }, NEVER);
       assert.equal(nodes.length, 1, id);
-      assert.match(`${id} · ${detail(nodes[0])}`, / · 127\.0\.0\.1 · 2 partitions · /);
+      assert.match(`${id} · ${detail(nodes[0])}`, / · 2 partitions · 127\.0\.0\.1 · /);
       const member = nodes[0]?.address.path.at(-1) ?? "";
       const address = { ...at("groups", id), path: [...at("groups", id).path, member] };
       assert.equal((await session.find(address, NEVER))?.label, nodes[0]?.label);

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { getApiDetail, type Session } from "../../../../src/core/contract/system";
+import { listDetails, type Session } from "../../../../src/core/contract/system";
 import { english, render } from "../../../../src/core/text";
 import { type ApiName, api, Fields, type Struct } from "../../../../src/systems/kafka/client/protocol/schema";
 import { parseQuorum, parseVoters } from "../../../../src/systems/kafka/health/read/quorum";
@@ -148,7 +148,9 @@ describe("Kafka's health source", () => {
     const { nodes, parent } = await session.children(at("topics", "orders"), { limit: 10 }, NEVER);
     return [parent, nodes[0]].map((row) => [
       row?.tone,
-      ...(getApiDetail(row) ?? []).slice(1).map((part) => render(part, english())),
+      ...listDetails(row)
+        .slice(1)
+        .map((part) => render(part, english())),
     ]);
   }
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { child, formatAddress, root } from "../../../../src/core/address";
 import type { Gap } from "../../../../src/core/contract/coverage";
-import { getApiDetail, type Node } from "../../../../src/core/contract/system";
+import { listDetails, type Node } from "../../../../src/core/contract/system";
 import { isComplete } from "../../../../src/core/coverage";
 import { Failure } from "../../../../src/core/failure";
 import { english, renderAll, text, verbatim } from "../../../../src/core/text";
@@ -52,7 +52,7 @@ describe("a tree of names", () => {
     const parent = prefix ? namespaceAt(TOP, prefix) : TOP;
     const page = await names.children(parent, { limit: 5 }, NEVER);
     const rows = [page.parent, ...page.nodes].filter((node) => node !== undefined);
-    return { page, rows: rows.map((node) => [node.label, renderAll(getApiDetail(node), english())].join(" ")) };
+    return { page, rows: rows.map((node) => [node.label, renderAll(listDetails(node), english())].join(" ")) };
   };
 
   it("keeps its shape beside a usual gap, and marks that gap as a repetition below the first level", async () => {

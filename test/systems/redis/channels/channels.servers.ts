@@ -62,10 +62,10 @@ describe("the channels of a Redis server", () => {
       await two.subscribe("news");
       await two.ssubscribe("news");
       const expected = [
-        "alerts: Subscribers: 1",
-        "news: Subscribers: 2",
-        "news: Subscribers: 1 · Sharded channel",
-        "\\xff: Subscribers: 1",
+        "alerts: 1 subscriber",
+        "news: 2 subscribers",
+        "news: 1 subscriber · Sharded channel",
+        "\\xff: 1 subscriber",
       ];
       for (const limit of [1, 10]) assert.deepEqual(rowsOf(await allRows(session, CHANNELS, { limit })), expected);
       const [row, ...others] = await allRows(session, CHANNELS, { filter: "ALE" });
@@ -275,7 +275,7 @@ describe("the channels of a Redis Cluster", () => {
     const application = writer(nodes[2] ?? assert.fail());
     try {
       await application.subscribe("news");
-      assert.deepEqual(rowsOf(await allRows(session, CHANNELS)), ["news: Subscribers: 2"]);
+      assert.deepEqual(rowsOf(await allRows(session, CHANNELS)), ["news: 2 subscribers"]);
     } finally {
       application.disconnect();
     }

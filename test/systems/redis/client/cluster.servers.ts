@@ -129,7 +129,7 @@ describe("a real Redis cluster", () => {
   it("gives the facts and values of keys on every node", async () => {
     const rows = await allRows(session, below(0, "app:3:"));
     assert.equal(rows.length, 300);
-    assert.ok(rowsOf(rows).every((row) => /: no TTL · \d+ B · string$/.test(row)));
+    assert.ok(rowsOf(rows).every((row) => /: \d+ B · no TTL · string$/.test(row)));
     for (const i of [3, 13, 23, 33, 43]) {
       const { bytes } = await session.read(keyAt(0, `app:3:${i}`), { offset: 0, length: 10 }, NEVER);
       assert.equal(Buffer.from(bytes).toString(), `${i}`);

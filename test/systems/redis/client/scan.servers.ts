@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { SentLog } from "../../../../src/core/contract/sent";
-import { getApiDetail } from "../../../../src/core/contract/system";
+import { listDetails } from "../../../../src/core/contract/system";
 import { isComplete } from "../../../../src/core/coverage";
 import { NEVER } from "../../../support/session";
 import { database, opened } from "../opened";
@@ -44,7 +44,7 @@ describe("a scan, and other questions on the same connection", () => {
           let page = await session.children(database(0), { limit: 10, refresh: true }, NEVER);
           while (!isComplete(page.coverage))
             page = await session.children(database(0), { limit: 10, resume: true }, NEVER);
-          return getApiDetail(page.nodes[0]);
+          return listDetails(page.nodes[0]);
         };
         const read = async (number: number) => {
           const address = { ...database(0), path: ["0", `key:${number}`] };

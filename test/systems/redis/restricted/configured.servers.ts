@@ -43,7 +43,7 @@ describe("a Redis user with an ACL", () => {
     asUser("~mine:* +@all -@dangerous", async (session) => {
       const rows = await allRows(session, database(0));
       assert.equal(details(rows.find(({ label }) => label === "foreign")), "access denied");
-      assert.match(details((await allRows(session, below(0, "mine:")))[0]), /^no TTL · \d+ B · string$/);
+      assert.match(details((await allRows(session, below(0, "mine:")))[0]), /^\d+ B · no TTL · string$/);
       const tooltip = facts(await session.describe(keyAt(0, "foreign"), NEVER));
       assert.equal(tooltip["Missing details"], "your user is not authorized to access this key");
       await assert.rejects(documentOf(session, "foreign"), { code: "denied" });

@@ -2,7 +2,6 @@
 
 import assert from "node:assert/strict";
 import type { Redis } from "ioredis";
-import { getApiDetail } from "../../../../src/core/contract/system";
 import { eventually } from "../../../support/eventually";
 import { FollowedLevels } from "../../../support/followed-levels";
 import { facts, NEVER, say } from "../../../support/session";
@@ -69,7 +68,7 @@ describe("a tree that follows Redis", () => {
         ["TTL 50 h", `${await client.memory("USAGE", "a:1")} B`],
       );
       assert.match(say(second?.detail?.[0]), /^\d+ B$/);
-      assert.equal(say(getApiDetail(second)?.[0]), "no TTL");
+      assert.equal(say(second?.moreDetail?.[0]), "no TTL");
     }));
 
   it("asks an idle server only for INFO, and resets no idle time on a busy one", async () => {
