@@ -358,8 +358,8 @@ export interface PageRequest {
   /** True if a tree repeats the listing after a probe. The page must be as new as that probe, or have `listedAt`. */
   readonly isPoll?: boolean;
   /**
-   * True if the caller is a tree. A tree has its own order and cursors, and gets rows that programs do not, since their
-   * results must stay as they were released.
+   * True if the caller shows the first pages to a person. They sort numbers by value, join folders, and leave out what a
+   * page has as a tab. Each such page takes a pass over all names, so a caller that reads every page gets byte order.
    */
   readonly isTree?: boolean;
   /** The formatted addresses of the folders that must keep their own row in a tree. See `Node.joinedFolder`. */
