@@ -163,7 +163,7 @@ describe("trees beside a running program, without Refresh", () => {
     const view = await workbench.view("Cluster Observer");
     await view.expand("dev", "Redis");
     await workbench.restartExtension();
-    await shows(view, /\nJobs 5 jobs failed\nLocks 2 leaked\n.*\nLocks not checked in production\n/s);
+    await shows(view, /\nJobs 5 jobs failed\nLocks 2 leaked\n.*\nLocks not checked\n/s);
     const badge = workbench.page.locator(".activitybar .badge-content");
     await badge.getByText("3", { exact: true }).waitFor();
     await view.collapse("dev", "Redis");
