@@ -82,8 +82,6 @@ async function readVersion(observer: Observer, connection: Connection): Promise<
   const facts = await observer
     .check(connectionAddress(connection), AbortSignal.timeout(MAX_VERSION_MS))
     .catch((): readonly Fact[] => []);
-  const find = (wanted: string) => facts.find(({ label, isMissing }) => inEnglish(label) === wanted && !isMissing);
-  // Where there is a "Version", the "Server" may be a host.
-  const fact = find("Version") ?? find("Server");
+  const fact = facts.find(({ isVersion }) => isVersion);
   return (fact && VERSION.exec(inEnglish(fact.value))?.[0]) ?? "version unknown";
 }

@@ -12,4 +12,6 @@ export interface Fact {
   readonly content?: string;
   /** True if the fact could not be read, and `value` says why. A value that begins with "unknown" implies it. */
   readonly isMissing?: boolean;
+  /** True if `value` is the version of a connection's server, which a problem report quotes. */
+  readonly isVersion?: boolean;
 }

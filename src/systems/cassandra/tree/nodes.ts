@@ -125,7 +125,7 @@ export async function clusterFacts({ client }: View, signal: AbortSignal): Promi
   }
   const named = (value: Decoded | undefined): Text => (value ? verbatim(String(value)) : text("unknown"));
   return [
-    { label: text("Server"), value: verbatim(`Cassandra ${version ?? "?"}`) },
+    { label: text("Server"), isVersion: true, value: verbatim(`Cassandra ${version ?? "?"}`) },
     { label: text("Cluster"), value: named(cluster) },
     { label: text("Data centre"), value: named(datacenter) },
   ];

@@ -212,7 +212,7 @@ export async function describeCluster(client: Client, call: Call): Promise<reado
   ]);
   return [
     fact(text("NameNode"), verbatim(client.server.host)),
-    fact(text("Version"), version === undefined ? text("unknown") : verbatim(shown(version))),
+    { ...fact(text("Version"), version === undefined ? text("unknown") : verbatim(shown(version))), isVersion: true },
     ...(home === undefined ? [] : [fact(text("Home"), verbatim(shown(home)))]),
   ];
 }

@@ -217,7 +217,7 @@ export async function clusterFacts(cluster: Cluster): Promise<readonly Fact[]> {
   const release = first && (await fetchRelease(cluster, first.id).catch(() => undefined));
   const down = brokers.filter(({ fenced }) => fenced).length;
   return [
-    { label: text("Version"), value: release ? releaseText(release) : text("unknown") },
+    { label: text("Version"), isVersion: true, value: release ? releaseText(release) : text("unknown") },
     { label: text("Cluster"), value: verbatim(metadata.clusterId ?? "–") },
     { label: text("Brokers"), value: count(metadata.brokers.length) },
     ...(down ? [{ label: text("Brokers that are down"), value: count(down) }] : []),

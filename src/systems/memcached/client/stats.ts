@@ -77,7 +77,7 @@ export function serverFacts(stats: Stats): readonly Fact[] {
   const [hits, misses, maxBytes] = ["get_hits", "get_misses", "limit_maxbytes"].map((name) => numberIn(stats, name));
   const rate = hitRate(hits, misses);
   return [
-    { label: text("Server"), value: verbatim(`Memcached ${shown(stats.get("version") ?? "?")}`) },
+    { label: text("Server"), isVersion: true, value: verbatim(`Memcached ${shown(stats.get("version") ?? "?")}`) },
     ...figure("curr_items", text("Keys"), count),
     ...figure("bytes", text("Memory"), (used) =>
       maxBytes ? text("{0} of {1}", size(used), size(maxBytes)) : size(used),

@@ -22,7 +22,7 @@ export async function serverFacts(queries: Queries, timeout: number, signal: Abo
   if (build) queries.isFerretDb1 = valueAt(build, "ferretdbVersion") !== undefined;
   const unknown = text("unknown");
   return [
-    { label: text("Server"), value: build ? describeProduct(build) : unknown },
+    { label: text("Server"), isVersion: true, value: build ? describeProduct(build) : unknown },
     { label: text("Role"), value: hello ? describeRole(hello) : unknown },
     { label: text("Databases"), value: names ? count(documentsIn(valueAt(names, "databases")).length) : unknown },
   ];

@@ -40,7 +40,7 @@ export async function serverFacts(api: Api, signal: AbortSignal): Promise<readon
   const fields = await api.object("GET /api/overview", [], signal);
   const version = textIn(fields, "rabbitmq_version");
   return [
-    { label: text("Server"), value: verbatim(`RabbitMQ ${shown(version || "?")}`) },
+    { label: text("Server"), isVersion: true, value: verbatim(`RabbitMQ ${shown(version || "?")}`) },
     ...words(text("Cluster"), textIn(fields, "cluster_name")),
     ...figure(text("Queues"), numberIn(fields, "object_totals.queues")),
     ...figure(text("Ready"), numberIn(fields, "queue_totals.messages_ready")),

@@ -435,7 +435,7 @@ async function checkServer(
   const took = performance.now() - begin;
   if (isFailure(pong) && !(isRefusal(pong) && (await mayBrowse(node, home, signal)))) throw pong;
   return [
-    fact(text("Server"), verbatim(`${identity.product} ${identity.version ?? "?"}`)),
+    { ...fact(text("Server"), verbatim(`${identity.product} ${identity.version ?? "?"}`)), isVersion: true },
     fact(text("Mode"), verbatim(deployment.mode)),
     fact(text("Role"), roleText(role)),
     fact(text("Answered in"), isFailure(pong) ? refusalText("PING", pong) : duration(took)),

@@ -20,7 +20,11 @@ export async function ensembleFacts(client: Client, signal: AbortSignal): Promis
   return [
     { label: text("Server"), value: verbatim(server) },
     ...(client.chroot ? [{ label: text("Root znode"), value: verbatim(shown(client.chroot)) }] : []),
-    { label: text("Version"), value: version === undefined ? text("unknown") : verbatim(shown(version)) },
+    {
+      label: text("Version"),
+      isVersion: true,
+      value: version === undefined ? text("unknown") : verbatim(shown(version)),
+    },
     { label: text("Mode"), value: isReadOnly ? NO_QUORUM : modeText(told("Mode")) },
     ...(Number.isNaN(nodes) ? [] : [{ label: text("Znodes"), value: count(nodes) }]),
     { label: text("Session"), value: verbatim(session) },
