@@ -23,8 +23,8 @@ export function isProfile({ level, label, description, expanded }: Row, name: st
 /** Finds a row by the labels from the root down to it. The only profile of the single tree may be named too. */
 export function follow(rows: readonly Row[], path: readonly string[]): Row | undefined {
   const sorted = [...rows].sort((one, other) => one.index - other.index);
-  const [top] = sorted;
-  if (top?.label === "Overview" && isProfile(top, path[0] ?? ""))
+  const top = sorted.find(({ label }) => label === "Overview");
+  if (top && isProfile(top, path[0] ?? ""))
     return path.length > 1 ? follow(sorted, path.slice(1)) : top;
   let parent: Row | undefined;
   for (const label of path) {
