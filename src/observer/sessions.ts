@@ -90,7 +90,7 @@ export class Sessions {
     return this.pool.run(address, signal, async (session, inner) => (await session.isTraceHarmless?.(inner)) ?? false);
   }
 
-  evictsByUse(address: Address, signal: AbortSignal): Promise<boolean> {
+  evictsByUse(address: Address, signal: AbortSignal): Promise<boolean | "unknown"> {
     return this.pool.run(address, signal, async (session, inner) => (await session.evictsByUse?.(inner)) ?? false);
   }
 

@@ -94,6 +94,7 @@ describe("a cache that evicts keys by their use", () => {
       const found = await api.search(DATABASE, { text: "0123", allowTrace: true });
       assert.match(found.why ?? "", /only the user can allow that/);
       assert.equal((await api.count(DATABASE, { by: ["value"], allowTrace: true })).complete, false);
+      await assert.rejects(api.decode(`${DATABASE}/page:3`), /Only the user can allow that/);
       assert.equal((await api.mark(DATABASE, { allowTrace: true })).complete, false);
     });
     assert.equal(await countUsed(), 0);

@@ -300,8 +300,8 @@ export interface Session {
   describeMonitorTrace?(feature: MonitoredFeature, signal: AbortSignal): Promise<Text | undefined>;
   /** Whether the trace of reading values is known not to change what this server does. The editor then does not ask. */
   isTraceHarmless?(signal: AbortSignal): Promise<boolean>;
-  /** Whether reading a value may change what the server evicts. Without this method, it cannot. */
-  evictsByUse?(signal: AbortSignal): Promise<boolean>;
+  /** Whether reading a value changes what the server evicts. Without this method, it does not. */
+  evictsByUse?(signal: AbortSignal): Promise<boolean | "unknown">;
   /** True if some of the session's rows are `tabular`. */
   readonly hasFiles?: boolean;
   /** Finds data by text, field, key and time. */

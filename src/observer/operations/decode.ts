@@ -23,6 +23,7 @@ import { fileName, openClusterTable } from "../tables/open-table";
 import { isTableChain, ruleAt, rulePath, tableFormats, textRuleAt } from "../tables/table-rule";
 import { type Call, chooseExport } from "./call";
 import { addHints, apiDecodeCoverage, apiOrigin } from "./completeness";
+import { assertMayRead } from "./decide-trace";
 import { exportedValue } from "./decode-value";
 import { PAGE_SIZE } from "./input";
 import { parseFormat } from "./parse-format";
@@ -75,6 +76,7 @@ async function decodeAddress(given: Call, input: DecodeInput): Promise<ApiDecode
   const asked = parseFormat(call, input.as);
   const node = await observer.find(address, signal);
   if (!node) throw nothingAt(address);
+  await assertMayRead(given);
   if (given.paths && !node.tabular)
     throw new Failure({
       code: "unsupported",

@@ -53,6 +53,47 @@ describe("edits of a real Memcached", () => {
     assert.ok((await ttlOf(key)) > MONTH);
   });
 
+  for (const [id, answers, expected] of [
+    ["delete", {}, /^EN/],
+    ["setTtl", { ttl: "1h" }, /^HD t3\d\d\d/],
+  ] as const)
+    it(`offers ${id} again for a counter that never rests`, async () => {
+      await tell(...stored("visits", "7"));
+      const plan = await editor.plan(id, at("visits"), answers);
+      await tell("incr visits 1");
+      const { rest } = await plan.apply(() => {}, NEVER);
+      assert.match(await tell("mg visits t"), /^HD t-1/);
+      await tell("incr visits 1");
+      await rest?.apply(() => {}, NEVER);
+      assert.match(await tell("mg visits t"), expected);
+    });
+
+  it("predicts an eviction only while the value's slab class is full", async () => {
+    const own = await startOwn(memcachedServer);
+    const connection = { server: `127.0.0.1:${own.port}` };
+    const small = new SessionEditor(await openSystem(memcached, "memcached", connection, { access: "edit" }));
+    const value = Buffer.alloc(100_000);
+    const predict = async () => (await small.plan("setKey", ROOT, { name: "new", value })).sideLosses?.length;
+    const names = Array.from({ length: 800 }, (_, index) => `f:${index}`);
+    try {
+      assert.equal(await predict(), 0);
+      await tellMemcached(
+        own.port,
+        names.flatMap((name) => stored(name, value)),
+      );
+      assert.match(await tellMemcached(own.port, ["stats"]), /STAT evictions [1-9]/);
+      assert.equal(await predict(), 1);
+      await tellMemcached(
+        own.port,
+        names.map((name) => `delete ${name}`),
+      );
+      assert.equal(await predict(), 0);
+    } finally {
+      await small.close();
+      await own.stop();
+    }
+  });
+
   it("replaces a value only if nobody else has changed it meanwhile", async () => {
     await tell(...stored("e:1", "one", { flags: 3, ttl: 500 }));
     const replace = () => editor.plan("editKey", at("e:1"), { name: "e:1", value: Buffer.from("two") });

@@ -1,9 +1,12 @@
+import type { EditOutcome } from "../../../core/contract/edit";
+import { knownLoss } from "../../../core/edits/edit-plan";
 import { Failure, isFailure } from "../../../core/failure";
 import { globber } from "../../../core/names/matcher";
-import { size, text } from "../../../core/text";
+import { plural, size, text } from "../../../core/text";
+import { type CheckedDraft, type DraftOutcome, reviewNames } from "../../kit/edits";
 import { deleteAll, type KeyRemoval, keyDeletion, patternDeletion } from "../../kit/keys/deletion";
-import { changedMeanwhile, type EditedKey, gone } from "../../kit/keys/edited-key";
-import { ttlSetting, writeEachTtl } from "../../kit/keys/ttl-setting";
+import { changedMeanwhile, type EditedKey, gone, wholeKey } from "../../kit/keys/edited-key";
+import { formatTtlQuestion, ttlSetting, writeEachTtl } from "../../kit/keys/ttl-setting";
 import { beginDump } from "../client/begin-dump";
 import { namesIn } from "../client/dumped-items";
 import { isPlain, writtenKey } from "../client/items";
@@ -25,7 +28,7 @@ const TIMEOUT_MS = 5_000;
 const WRITTEN_SINCE = new Failure({
   code: "changed",
   what: text("Another client has written there since the plan."),
-  fix: text("Refresh, review the change, and try again."),
+  fix: text("“Continue…” deletes it anyway."),
 });
 
 export const ttlChange = ttlSetting<MemcachedEditContext, EditedKey>({
@@ -43,24 +46,48 @@ export const ttlChange = ttlSetting<MemcachedEditContext, EditedKey>({
     return {
       // `touch` takes no CAS number.
       lacksConditionalWrite: true,
-      run: (context, progress) =>
-        writeEachTtl(context, planned, (key) => writeTtl(context, key, marks.get(key), planned.ttl), progress),
+      async run(context, progress) {
+        const busy: EditedKey[] = [];
+        const write = async (target: EditedKey) => {
+          assertChangeable(target.key);
+          const mark = (await readMarks(context, [target])).get(target);
+          if (!mark) throw gone(target.key);
+          if (isSameItem(marks.get(target), mark)) return writeTtl(context, target, planned.ttl);
+          busy.push(target);
+          throw changedMeanwhile(target.key);
+        };
+        const outcome = await writeEachTtl(context, planned, write, progress);
+        return offerAnyway(outcome, busy, {
+          question: formatTtlQuestion(busy, planned.ttl),
+          destroys: knownLoss(text("Overwrites the time to live that another client has set.")),
+          button: text("Overwrite"),
+          run: (later, step) =>
+            writeEachTtl(later, { ...planned, keys: busy }, (key) => writeTtl(later, key, planned.ttl), step),
+        });
+      },
     };
   },
 });
 
+/** Adds a plan for the keys that have changed since the first one, so that a counter can be changed too. */
+function offerAnyway(
+  outcome: EditOutcome,
+  busy: readonly EditedKey[],
+  parts: Pick<CheckedDraft<MemcachedEditContext>, "question" | "destroys" | "button" | "run">,
+): DraftOutcome<MemcachedEditContext> {
+  if (!busy.length) return outcome;
+  const review = reviewNames(
+    text("Keys to change"),
+    busy.map(({ key }) => wholeKey(key)),
+  );
+  return { ...outcome, rest: { ...parts, sideEffects: [], writes: [], warnings: [], detail: [], review } };
+}
+
 async function writeTtl(
-  context: MemcachedEditContext,
-  target: EditedKey,
-  planned: ItemMark | undefined,
+  { client, signal, now }: MemcachedEditContext,
+  { key }: EditedKey,
   ttl: number | "none",
 ): Promise<void> {
-  const { client, signal, now } = context;
-  const { key } = target;
-  assertChangeable(key);
-  const mark = (await readMarks(context, [target])).get(target);
-  if (!mark) throw gone(key);
-  if (!isSameItem(planned, mark)) throw changedMeanwhile(key);
   const line = `touch ${writtenKey(key)} ${encodeExpiry(ttl, now)}`;
   const found = await client.ask([{ line }], signal, (responses) => responses.match(/^TOUCHED$/, "NOT_FOUND"));
   if (!found) throw gone(key);
@@ -83,17 +110,33 @@ const removal: KeyRemoval<MemcachedEditContext, EditedKey> = {
     const isAtomic = planning.items.keepsOrder && [...marks.values()].every(({ cas }) => cas > 0n);
     return {
       lacksConditionalWrite: !isAtomic,
-      run: (context, progress) =>
-        deleteAll(context, keys, (part) => removeUnchanged(context, part, marks, isAtomic), progress),
+      async run(context, progress) {
+        const busy: EditedKey[] = [];
+        const remove = async (part: readonly EditedKey[]) => {
+          const results = await removeUnchanged(context, part, marks, isAtomic);
+          busy.push(...part.filter((_, at) => results[at] === WRITTEN_SINCE));
+          return results;
+        };
+        const outcome = await deleteAll(context, keys, remove, progress);
+        return offerAnyway(outcome, busy, {
+          question: plural(busy.length, "Delete 1 key?", "Delete {0} keys?"),
+          destroys: knownLoss(text("What another client writes there until the deletion is deleted too.")),
+          button: text("Delete Anyway"),
+          run: (later, step) => deleteAll(later, busy, (part) => removeUnchanged(later, part, undefined, false), step),
+        });
+      },
     };
   },
 };
 
-/** @param isAtomic whether the server compares the CAS number as it deletes, which `md` does since 1.6 */
+/**
+ * @param planned undefined once the user has chosen to delete whatever the keys hold
+ * @param isAtomic whether the server compares the CAS number as it deletes, which `md` does since 1.6
+ */
 async function removeUnchanged(
   context: MemcachedEditContext,
   keys: readonly EditedKey[],
-  planned: ReadonlyMap<EditedKey, ItemMark>,
+  planned: ReadonlyMap<EditedKey, ItemMark> | undefined,
   isAtomic: boolean,
 ): Promise<readonly (boolean | Failure)[]> {
   const { client, signal } = context;
@@ -103,7 +146,8 @@ async function removeUnchanged(
   for (const target of keys) {
     const mark = now.get(target);
     if (!isPlain(target.key)) results.set(target, unchangeable(target.key));
-    else if (!mark || !isSameItem(planned.get(target), mark)) results.set(target, mark ? WRITTEN_SINCE : false);
+    else if (!mark || (planned && !isSameItem(planned.get(target), mark)))
+      results.set(target, mark ? WRITTEN_SINCE : false);
   }
   const same = keys.filter((target) => !results.has(target));
   const requests = same.map((target) => ({

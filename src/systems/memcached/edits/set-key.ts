@@ -26,8 +26,9 @@ import {
 } from "./context";
 
 const MAX_FLAGS = 2 ** 32 - 1;
-/** The share of the memory limit above which a write may evict. Other clients write between the plan and the edit. */
-const MAX_FILLED = 0.9;
+const PAGE_BYTES = 1024 * 1024;
+/** An item has this much beside its key and value, with its CAS number. */
+const ITEM_OVERHEAD_BYTES = 59;
 
 const flagsProblem = (answer: string): Text | undefined =>
   /^\d{1,10}$/.test(answer) && Number(answer) <= MAX_FLAGS
@@ -79,7 +80,7 @@ async function writePlan(
   return {
     question: before ? text("Replace the value of {0}?", name) : text("Create the key {0}?", name),
     destroys: before ? overwriteLoss(before.total) : ONLY_ADDS,
-    sideLosses: await foreseeEviction(context, data.length),
+    sideLosses: await foreseeEviction(context, key.length + data.length),
     sideEffects: [
       ...(before ? numberEffects(before.bytes, data, before.flags === flags ? flags : 0) : []),
       ...(before && before.flags !== flags
@@ -131,7 +132,7 @@ export async function savePlan(
   return {
     question: text("Save {0}?", name),
     destroys: overwriteLoss(before.total),
-    sideLosses: await foreseeEviction(context, content.length),
+    sideLosses: await foreseeEviction(context, key.length + content.length),
     sideEffects: [...numberEffects(loaded, content, before.flags), ...lineBreakChange(loaded, content)],
     writes: [{ label: text("Value"), bytes: content, source: itemSource(key, before.flags), replaces: loaded }],
     warnings: keptFlags(before.flags),
@@ -186,13 +187,16 @@ async function readNeighborTtls(context: MemcachedEditContext, key: Buffer): Pro
 const keptFlags = (flags: number): readonly Text[] =>
   flags ? [text("It keeps its flags ({0}), so clients will decode the new value like the old one.", flags)] : [];
 
-/** A single slab class can be full while the total is far from the limit; earlier evictions reveal that. */
+/** A write evicts if its slab class has no free chunk, and the server has no page left for that class. */
 async function foreseeEviction({ client, signal }: MemcachedEditContext, bytes: number): Promise<readonly SideLoss[]> {
-  const stats = await readStats(client, "", signal);
-  const [evictions = 0, used = 0, limit = 0] = ["evictions", "bytes", "limit_maxbytes"].map((name) =>
-    numberIn(stats, name),
-  );
-  if (evictions === 0 && !(limit > 0 && used + bytes > MAX_FILLED * limit)) return [];
+  const [stats, slabs] = [await readStats(client, "", signal), await readStats(client, "slabs", signal)];
+  const limit = numberIn(stats, "limit_maxbytes") ?? 0;
+  const freePages = numberIn(stats, "slab_global_page_pool") ?? 0;
+  const room = limit - (numberIn(slabs, "total_malloced") ?? 0) + freePages * PAGE_BYTES;
+  if (limit === 0 || room >= bytes + PAGE_BYTES) return [];
+  const classes = [...slabs.keys()].flatMap((name) => /^(\d+):chunk_size$/.exec(name)?.[1] ?? []);
+  const own = classes.find((id) => (numberIn(slabs, `${id}:chunk_size`) ?? 0) >= bytes + ITEM_OVERHEAD_BYTES);
+  if (own && (numberIn(slabs, `${own}:free_chunks`) ?? 0) > 0) return [];
   return [
     { kind: "evictions", what: text("The server is near its memory limit and may evict other keys to make room.") },
   ];

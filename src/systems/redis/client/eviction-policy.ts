@@ -32,6 +32,8 @@ export const SPARED_KEYS = advise(
 export class EvictionPolicy {
   /** True: it cannot, as of the last check. False if that is unknown. */
   ignoresUses: boolean;
+  /** False if the user may not ask for the policy. */
+  readonly isTold: boolean;
   private validUntil: number;
   /** The last response of each primary, by its address. */
   private readonly policies = new Map<string, boolean>();
@@ -42,6 +44,7 @@ export class EvictionPolicy {
     private readonly db: number,
     memory: ReadonlyMap<string, string>,
   ) {
+    this.isTold = memory.size > 0;
     const isWhole = deployment.mode !== "cluster";
     this.ignoresUses = isWhole && ignoresUses(memory);
     // The server logs each refused request, so that is not repeated.

@@ -5,18 +5,20 @@ import { readTtls } from "../keys/ask-each";
 import { type RedisEditContext, resolveSpace } from "../keys/edit-context";
 import { KEYS_MOVED, KeyWalk, planWalk } from "../keys/key-walk";
 import { type KeyTarget, listDatabaseNames } from "../keys/target";
-import { MAX_OPENED_KEYS, PlannedKeys } from "../transfer/planned-keys";
+import { PlannedKeys } from "../transfer/planned-keys";
 import { createReader, keyAt, type RedisEditKind } from "./context";
 import { deleteChecked } from "./delete-checked";
 import type { CheckKeys } from "./matches/key-change";
 import { readStored, storedText } from "./stored";
 import { measureKeys } from "./undo/saved-keys";
 
+const MAX_DESCRIBED_KEYS = 20;
+
 const buildRemoval = (checkKeys?: CheckKeys): KeyRemoval<RedisEditContext, KeyTarget> => ({
   keyAt,
   // The confirmation only counts a longer list of keys, so their sizes are not read.
   contents: async (context, keys) =>
-    keys.length > MAX_OPENED_KEYS
+    keys.length > MAX_DESCRIBED_KEYS
       ? (await readTtls(context, keys)).map((ttl) => (ttl === -2 ? undefined : text("size unknown")))
       : Promise.all(
           keys.map((key) =>

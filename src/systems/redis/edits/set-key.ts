@@ -1,20 +1,21 @@
 import { isDeepStrictEqual } from "node:util";
 import { child } from "../../../core/address";
-import type { Answers, EditInput } from "../../../core/contract/edit";
-import { ONLY_ADDS } from "../../../core/edits/edit-plan";
-import { Failure } from "../../../core/failure";
+import type { Answers, EditInput, EditOutcome } from "../../../core/contract/edit";
+import { knownLoss, NO_OUTCOME, ONLY_ADDS } from "../../../core/edits/edit-plan";
+import { noUndo } from "../../../core/edits/undo";
+import { Failure, isFailure } from "../../../core/failure";
 import { duration, size, type Text, text, verbatim } from "../../../core/text";
-import { type EditDraft, invalid, missing, required } from "../../kit/edits";
+import { type CheckedDraft, type EditDraft, invalid, missing, required } from "../../kit/edits";
 import { changedMeanwhile, gone, keyChanged, shownKey } from "../../kit/keys/edited-key";
 import { keyNameInput, ttlInput, VALUE_INPUT } from "../../kit/keys/inputs";
 import { requireTtl, ttlProblem } from "../../kit/keys/ttl";
 import { keyValue } from "../../kit/names/name-address";
 import { type ComparedBytes, MAX_COMPARED_BYTES } from "../../kit/usual-format";
 import type { Command } from "../allowed";
-import { bytesIn, ifUnavailable } from "../client/replies";
+import { bytesIn, ifUnavailable, textIn } from "../client/replies";
 import { type RedisEditContext, resolveSpace } from "../keys/edit-context";
 import type { KeyTarget } from "../keys/target";
-import { inTransaction } from "../transactions/transaction";
+import { inTransaction, MAX_ATTEMPTS } from "../transactions/transaction";
 import { foreseeEvictionBy } from "../transfer/eviction";
 import { PlannedKeys } from "../transfer/planned-keys";
 import { isCollection, isWritable, type WritableType } from "../values/types";
@@ -134,30 +135,61 @@ async function writePlan(
     detail: [],
     button: before ? text("Replace") : text("Create Key"),
     async run(context, _progress, copy) {
-      const reader = createReader(context, target);
       const saved = copy && before && (await saveReplaced(context, copy, target, value, { ttl, fieldTtls }));
-      await inTransaction(context, db, key, async () => {
+      const assertAsPlanned = async () => {
         await saved?.assertUnchanged([target]);
         const [[verdict], stored] = await Promise.all([
           planned.compare(context, [target], { known: saved, keepsExpiry: ttl === undefined }),
-          readStored(reader),
+          readStored(createReader(context, target)),
         ]);
         if (verdict !== (before ? "matches" : "gone") || !isDeepStrictEqual(stored, before))
           throw changedMeanwhile(key);
-        const left = ttl ?? (before && (await remainingTtl(reader))) ?? "none";
-        const expiry: readonly Command[] = left === "none" ? [] : [["PEXPIRE", key, `${left}`]];
-        const clear: readonly Command[] = before && type !== "string" && type !== "ReJSON-RL" ? [["DEL", key]] : [];
-        return [
-          ...clear,
-          ...creation(key, value),
-          ...expiry,
-          ...restoreFieldTtls(key, await readFieldTtls(reader, keptFields)),
-        ];
-      });
-      const done = before ? text("Saved {0}.", name) : text("The key {0} was created.", name);
-      return { ...keyChanged(context, target, done), reveal: child(database, key) };
+      };
+      try {
+        return await write(context, assertAsPlanned);
+      } catch (error) {
+        if (!before || !isFailure(error) || error.code !== "changed" || error.unconfirmed) throw error;
+        const fix = text("“Continue…” replaces it anyway.");
+        return { ...NO_OUTCOME, failed: [new Failure({ ...error, fix })], rest: draftAnyway(before) };
+      }
     },
   };
+
+  /** @param check rejects if the key must not be written */
+  async function write(context: RedisEditContext, check: () => Promise<void>, attempts?: number): Promise<EditOutcome> {
+    const reader = createReader(context, target);
+    const prepare = async (): Promise<readonly Command[]> => {
+      await check();
+      const left = ttl ?? (before && (await remainingTtl(reader))) ?? "none";
+      const expiry: readonly Command[] = left === "none" ? [] : [["PEXPIRE", key, `${left}`]];
+      const clear: readonly Command[] = before && type !== "string" && type !== "ReJSON-RL" ? [["DEL", key]] : [];
+      const ofFields = restoreFieldTtls(key, await readFieldTtls(reader, keptFields));
+      return [...clear, ...creation(key, value), ...expiry, ...ofFields];
+    };
+    await inTransaction(context, db, key, prepare, attempts);
+    const done = before ? text("Saved {0}.", name) : text("The key {0} was created.", name);
+    return { ...keyChanged(context, target, done), reveal: child(database, key) };
+  }
+
+  /** For a key that never rests. One that is gone or has another type is still left alone. */
+  function draftAnyway(old: Stored): CheckedDraft<RedisEditContext> {
+    return {
+      question: text("Replace the value of {0}?", name),
+      undo: noUndo(text("Another client writes faster than a copy can be saved.")),
+      destroys: knownLoss(text("Overwrites the value, with all that another client writes until then.")),
+      sideEffects: [],
+      writes: [],
+      warnings: [],
+      detail: [],
+      button: text("Replace Anyway"),
+      run(context) {
+        const assertSameType = async () => {
+          if (textIn(await createReader(context, target).ask("TYPE")) !== old.type) throw changedMeanwhile(key);
+        };
+        return write(context, assertSameType, MAX_ATTEMPTS);
+      },
+    };
+  }
 }
 
 async function compareWithStored(

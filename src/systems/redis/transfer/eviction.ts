@@ -66,7 +66,12 @@ function judgeRoom(nodes: Awaited<ReturnType<typeof readInfos>>, needed: NeededR
     const free = findFreeBytes(facts);
     if (free > MARGIN * bytes + CONNECTION_BYTES) continue;
     const policy = facts.get("maxmemory_policy") ?? "?";
-    const room = text("Redis at {0} has {1} free for about {2} of data.", hostPort, size(free), size(bytes));
+    const room = text(
+      "Redis at {0} has only {1} free, which may be too little to write {2} of data.",
+      hostPort,
+      size(free),
+      size(bytes),
+    );
     if (policy === "noeviction")
       warnings.push(text("{0} When it is full, it refuses the writes of all clients.", room));
     else

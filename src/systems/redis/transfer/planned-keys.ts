@@ -1,19 +1,17 @@
 // Remembers the keys that a plan destroys, and tells at the write whether they still are the same.
 //
 // A key is known by the digest of its value, and by its expiries. It is known only by its *outline*, which is its memory
-// and its expiry, if it cannot be read, if the plan is too large, or if reading it would change what a cache evicts.
+// and its expiry, if it cannot be read, or if the plan is too large.
 import { chunks } from "../../../core/collections/chunks";
 import { isFailure } from "../../../core/failure";
 import { DigestMap } from "../../kit/transfer/digest-map";
 import { NumberList } from "../../kit/transfer/number-list";
-import { ignoresUses } from "../client/eviction-policy";
 import { numberIn } from "../client/replies";
 import { askEach, MAX_BATCH_KEYS, readTtls } from "../keys/ask-each";
 import type { RedisEditContext } from "../keys/edit-context";
 import { MEASURE_MEMORY } from "../keys/summaries";
 import type { NamedKey } from "../keys/target";
 import type { Verdict } from "../transactions/checked-writer";
-import { readInfos } from "./eviction";
 import { KeyReads } from "./key-reads";
 import { isSameTime, type SavedState } from "./key-states";
 
@@ -22,9 +20,6 @@ import { isSameTime, type SavedState } from "./key-states";
  * @limit Edits | The Redis values that one edit compares with its plan | {size}
  */
 const MAX_COMPARED_BYTES = 512 * 1024 * 1024;
-
-/** Up to so many keys count as opened by the user. Their plan reads their lengths, which is a use of them anyway. */
-export const MAX_OPENED_KEYS = 20;
 
 /** States whose times to live count from `startedAt`. */
 export interface KnownStates {
@@ -56,7 +51,6 @@ export class PlannedKeys {
   private readonly fieldExpiries = new Map<number, readonly number[]>();
   private size = 0;
   private bytesLeft = MAX_COMPARED_BYTES;
-  private evictable: Promise<(outline: Outline) => boolean> | undefined;
 
   static async read(context: RedisEditContext, keys: readonly NamedKey[]): Promise<PlannedKeys> {
     const planned = new PlannedKeys();
@@ -66,15 +60,10 @@ export class PlannedKeys {
 
   async readMore(context: RedisEditContext, keys: readonly NamedKey[]): Promise<void> {
     if (keys.length === 0) return;
-    const isOpened = context.mayTouch || this.size + keys.length <= MAX_OPENED_KEYS;
-    if (!isOpened) this.evictable ??= findEvictable(context);
-    const [outlines, isEvictable] = await Promise.all([
-      readOutlines(context, keys),
-      isOpened ? undefined : this.evictable,
-    ]);
+    const outlines = await readOutlines(context, keys);
     const wanted = keys.filter((_, at) => {
       const outline = outlines[at] as Outline;
-      if (outline.memory === NO_KEY || outline.memory > this.bytesLeft || isEvictable?.(outline)) return false;
+      if (outline.memory === NO_KEY || outline.memory > this.bytesLeft) return false;
       this.bytesLeft -= outline.memory;
       return true;
     });
@@ -165,12 +154,4 @@ async function readOutlines(context: RedisEditContext, keys: readonly NamedKey[]
     }
   }
   return outlines;
-}
-
-/** Returns a test for the keys that the server may evict by their use. Where it does not tell, the data comes first. */
-async function findEvictable({ opened, signal }: RedisEditContext): Promise<(outline: Outline) => boolean> {
-  const policies = (await readInfos(opened, "memory", signal)).flatMap(({ facts }) =>
-    facts.has("maxmemory") && !ignoresUses(facts) ? (facts.get("maxmemory_policy") ?? "") : [],
-  );
-  return ({ expiresAt }) => policies.some((policy) => expiresAt !== undefined || policy.startsWith("allkeys"));
 }

@@ -67,21 +67,29 @@ describe("what Redis edits destroy", () => {
     assert.ok((await client.ttl("lease")) > 80_000);
   });
 
-  it("plans to delete many keys of a cache without using them, and leaves one that has grown", async () => {
-    const keys = Array.from({ length: 30 }, (_, index) => `page:${index}`);
-    await client.set("page:0", "old");
-    const dump = await client.dumpBuffer("page:0");
+  it("compares the values of many keys in a cache too", async () => {
     await client.config("SET", "maxmemory-policy", "allkeys-lru", "maxmemory", "100mb");
     try {
-      for (const key of keys) await client.restore(key, 0, dump, "REPLACE", "IDLETIME", 5_000);
-      const plan = await editor.plan("deletePattern", child(ROOT, "0"), { pattern: "page:*" });
-      for (const key of keys) assert.ok(Number(await client.object("IDLETIME", key)) >= 5_000, key);
-      await client.append("page:7", "new".repeat(100));
+      for (let index = 0; index < 30; index++) await client.set(`stock:${index}`, 10);
+      const plan = await editor.plan("deletePattern", child(ROOT, "0"), { pattern: "stock:*" });
+      await client.set("stock:7", 99);
       await plan.apply(() => {}, NEVER);
-      assert.deepEqual(await client.keys("*"), ["page:7"]);
+      assert.deepEqual(await client.keys("*"), ["stock:7"]);
     } finally {
       await client.config("SET", "maxmemory", "0");
     }
+  });
+
+  it("offers to replace a counter that never rests", async () => {
+    await client.set("visits", 7, "EX", 90_000);
+    const plan = await replace("visits", "string", "0");
+    await client.incr("visits");
+    const { rest } = await plan.apply(() => {}, NEVER);
+    assert.deepEqual([await client.get("visits"), say(rest?.button)], ["8", "Replace Anyway"]);
+    await client.incr("visits");
+    await rest?.apply(() => {}, NEVER);
+    assert.equal(await client.get("visits"), "0");
+    assert.ok((await client.ttl("visits")) > 80_000);
   });
 
   it("counts the fields that a replacement deletes, and offers the key's own type", async () => {
