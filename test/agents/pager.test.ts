@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { dataLine } from "../../src/agents/answer";
 import { Pager, type RunQuery } from "../../src/agents/pager";
 import { parseAnswer, pickLines, readPages } from "../support/mcp";
@@ -34,7 +34,7 @@ function follow(pager: Pager, cursor: string, run: RunQuery): Promise<string> {
 describe("the pages of an answer", () => {
   it("keep to the limits, and have every value exactly once, also if each call is repeated", async () => {
     const reports = fc.array(values, { minLength: 1, maxLength: 3 });
-    const property = fc.asyncProperty(reports, fc.boolean(), async (expected, hasGaps) => {
+    const property = fc.property(reports, fc.boolean(), async (expected, hasGaps) => {
       const pager = new Pager();
       let runs = 0;
       const run: RunQuery = (query, cursor) => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { checkSharedRules, patternsFor } from "../../src/connections/decode-rules";
 import { english, render } from "../../src/core/text";
 import { compileRules, hasRule } from "../../src/decoders/rule";
@@ -44,8 +44,8 @@ describe("patterns for a name", () => {
     ]);
   });
 
-  it("match the name that they are for, whatever is in it", () => {
-    fc.assert(
+  it("match the name that they are for, whatever is in it", async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: "grapheme", minLength: 1 }), (name) => {
         const source = { name, role: "value" } as const;
         for (const pattern of patternsFor(name))

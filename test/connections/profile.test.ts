@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { flattened, listFieldGroups, nested } from "../../src/connections/profile";
 
 describe("nested fields", () => {
@@ -17,11 +17,11 @@ describe("nested fields", () => {
     assert.deepEqual(flattened(["url"], { locks: { masters: 1 } }), { locks: { masters: 1 } });
   });
 
-  it("comes back as it was", () => {
+  it("comes back as it was", async () => {
     const value = fc.record({
       a: fc.integer(),
       g: fc.dictionary(fc.string(), fc.integer(), { minKeys: 1, noNullPrototype: true }),
     });
-    fc.assert(fc.property(value, (raw) => assert.deepEqual({ ...nested(flattened(["g.x"], raw)) }, { ...raw })));
+    await fc.assert(fc.property(value, (raw) => assert.deepEqual({ ...nested(flattened(["g.x"], raw)) }, { ...raw })));
   });
 });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { buildConsentQuestion, computeFingerprint } from "../../src/connections/consent";
 import type { Environment, SettingsScope } from "../../src/connections/profile";
 import { checkProfiles } from "../../src/connections/profile-check";
@@ -169,9 +169,9 @@ describe("the fields of a connection", () => {
     }
   });
 
-  it("take any login from the environment, in a URL or by itself", () => {
+  it("take any login from the environment, in a URL or by itself", async () => {
     const part = fc.string({ minLength: 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(part, part, (U, P) => {
         const env = { U, P, URL: `redis://${encodeURIComponent(U)}:${encodeURIComponent(P)}@cache:6379/2` };
         for (const url of [variable("URL"), `redis://${variable("U")}:${variable("P")}@cache:6379/2`]) {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   type Address,
   addressFromUriParts,
@@ -43,8 +43,8 @@ describe("address", () => {
     });
   }
 
-  it("keeps every byte string, and never a slash, a dot segment or an empty segment in it", () => {
-    fc.assert(
+  it("keeps every byte string, and never a slash, a dot segment or an empty segment in it", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => {
         const escaped = segment(bytes);
         assert.deepEqual(segmentBytes(escaped), bytes);
@@ -53,9 +53,9 @@ describe("address", () => {
     );
   });
 
-  it("hides nothing and turns nothing round in a tab's title", () => {
+  it("hides nothing and turns nothing round in a tab's title", async () => {
     assert.equal(segment("gpj.\u202eexe"), "gpj.~E2~80~AEexe");
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit: "binary" }), (name) => {
         const escaped = segment(name);
         assert.doesNotMatch(escaped, /[\p{Cc}\u061c\u200b\u200e\u200f\u2028-\u202e\u2060-\u2069\ufeff]/u);
@@ -64,12 +64,12 @@ describe("address", () => {
     );
   });
 
-  it("makes no link where VS Code says it in a message", () => {
+  it("makes no link where VS Code says it in a message", async () => {
     const name = "[Restore](command:workbench.action.quit)";
     assert.equal(segment(name), "[Restore]~28command:workbench.action.quit)");
     assert.equal(segment(Buffer.concat([Buffer.from([0xff]), Buffer.from(name)])).includes("]("), false);
     for (const usual of ["a[1]", "f(x)", "list[0].name (copy)"]) assert.equal(segment(usual), usual);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit: fc.constantFrom("[", "]", "(", ")", "a", "~") }), (any) => {
         assert.ok(!segment(any).includes("](") && segmentText(segment(any)) === any);
       }),
@@ -83,17 +83,17 @@ describe("address", () => {
     assert.deepEqual(addressFromUriParts(uri), { ...child(base, "0", name), part: undefined });
   });
 
-  it("gives different names different segments", () => {
-    fc.assert(
+  it("gives different names different segments", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 6 }), fc.uint8Array({ maxLength: 6 }), (one, other) => {
         assert.equal(segment(one) === segment(other), Buffer.compare(one, other) === 0);
       }),
     );
   });
 
-  it("is read back from its text, whatever is in it", () => {
+  it("is read back from its text, whatever is in it", async () => {
     const name = fc.oneof(fc.string({ unit: "grapheme" }), fc.uint8Array({ maxLength: 12 }));
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(name, { maxLength: 5 }),
         fc.option(fc.string({ minLength: 1 }), { nil: undefined }),

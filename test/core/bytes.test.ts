@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { clip, encodeUtf8, looksBinary, shown, survivesEditing, utf8 } from "../../src/core/bytes";
 
 describe("bytes", () => {
@@ -9,9 +9,9 @@ describe("bytes", () => {
     assert.equal(shown(Uint8Array.of(0xe4, 0xb8, 0xad, 0xe4, 0xb8)), "中\\xe4\\xb8");
   });
 
-  it("never shows what would break or disguise a line", () => {
+  it("never shows what would break or disguise a line", async () => {
     assert.equal(shown("a\nb\u202egpj.exe\u0000"), "a\\nb\\u{202e}gpj.exe\\x00");
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array(), (bytes) => {
         assert.doesNotMatch(shown(bytes), /[\p{Cc}\u202a-\u202e\u2066-\u2069]/u);
       }),

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { LIKELY_CLUES } from "../../src/core/frameworks/job-queues/libraries";
 import { LIKELY_LOCKS } from "../../src/core/frameworks/lock-names";
 import { mergeGlobs } from "../../src/core/names/covering-glob";
@@ -8,9 +8,9 @@ import { globber } from "../../src/core/names/matcher";
 const matches = (glob: string, name: string) => globber(Buffer.from(glob))(Buffer.from(name));
 
 describe("a covering glob", () => {
-  it("matches every name that one of its globs matches", () => {
+  it("matches every name that one of its globs matches", async () => {
     const word = fc.string({ unit: fc.constantFrom(..."aab:é**?[]^-\\"), maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(word, { minLength: 1, maxLength: 3 }), fc.array(word), (globs, names) => {
         for (const name of [...globs, ...names])
           if (globs.some((glob) => matches(glob, name))) assert.ok(matches(mergeGlobs(globs), name));

@@ -1,7 +1,7 @@
 // @needs nothing @gate
 
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isJsonText } from "../../src/core/json/json-layout";
 import { english, render } from "../../src/core/text";
 import { findJsonError } from "../../src/decoders/json-error";
@@ -65,17 +65,17 @@ describe("text that begins like JSON", () => {
 
   const documents = fc.jsonValue().map((value) => `{"id":${JSON.stringify(value)},"end":0}`);
 
-  it("is never marked if JSON.parse accepts it, or each of its lines", () => {
+  it("is never marked if JSON.parse accepts it, or each of its lines", async () => {
     const lines = fc.array(fc.oneof(documents, fc.json()), { minLength: 1, maxLength: 3 });
-    fc.assert(
+    await fc.assert(
       fc.property(lines, (all) => check(all.join("\n")) === undefined),
       { seed: 85, numRuns: 1_000 },
     );
   });
 
-  it("is marked after a change exactly if JSON.parse refuses it", () => {
+  it("is marked after a change exactly if JSON.parse refuses it", async () => {
     const inserts = fc.constantFrom("", "NaN", ",", ":", '"', "\\", "[", "]", "{", "\n", "0", "-", "é");
-    fc.assert(
+    await fc.assert(
       fc.property(documents, fc.nat(), fc.nat(2), inserts, (json, position, removed, inserted) => {
         const characters = [...json];
         characters.splice('{"id":'.length + (position % (characters.length - '{"id":'.length)), removed, inserted);

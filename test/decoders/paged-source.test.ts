@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { DecodeError } from "../../src/decoders/budget";
 import { pagedSource } from "../../src/decoders/compression/paged-source";
 import { decompressedSource } from "../../src/decoders/compression/stream";
@@ -13,7 +13,7 @@ const open = (packed: Buffer) => pagedSource(decompressedSource(bytesSource(pack
 describe("the pages of a decompressed file", () => {
   it("give concurrent reads their bytes, which stay valid when a page is reused", async () => {
     const ranges = fc.array(fc.tuple(fc.nat(2_000), fc.nat(2_000), fc.boolean()));
-    const property = fc.asyncProperty(ranges, async (reads) => {
+    const property = fc.property(ranges, async (reads) => {
       const source = open(gzipSync(PLAIN));
       const results = reads.map(([at, length, hasSpare]) =>
         source.read(at, length, NEVER, hasSpare ? Buffer.alloc(length) : undefined),

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join, sep } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { formatAllowedRequests } from "../../scripts/manual/allowed-table";
 import { verbatim } from "../../src/core/text";
 import { systems } from "../../src/systems/index";
@@ -155,7 +155,7 @@ describe("what is not allowed", () => {
         const client = await Client.open({ ...options, server: { message: "R", args: [] }, onLost: () => {} }, NEVER);
         const word = fc.stringMatching(/^[A-Za-z]{1,12}$/);
         await fc.assert(
-          fc.asyncProperty(word, fc.array(fc.string(), { maxLength: 3 }), async (name, args) => {
+          fc.property(word, fc.array(fc.string(), { maxLength: 3 }), async (name, args) => {
             const command: Command = [name, ...args];
             fc.pre(!ALLOWED.has(fullName(command)));
             await assert.rejects(client.batch([command], NEVER), { code: "forbidden" });

@@ -1,7 +1,7 @@
 // @needs nothing @gate
 
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { checkProfiles } from "../../src/connections/profile-check";
 import { root } from "../../src/core/address";
 import { hexdump } from "../../src/core/bytes";
@@ -62,8 +62,8 @@ const { reply } = fc.letrec<{ reply: Reply }>((tie) => ({
 }));
 
 /** Runs a parser on anything: it may say in a failure what is wrong, and throws nothing else. */
-function holds<T>(arbitrary: fc.Arbitrary<T>, parse: (input: T) => void): void {
-  fc.assert(
+async function holds<T>(arbitrary: fc.Arbitrary<T>, parse: (input: T) => void): Promise<void> {
+  await fc.assert(
     fc.property(arbitrary, (input) => {
       try {
         parse(input);
@@ -76,8 +76,8 @@ function holds<T>(arbitrary: fc.Arbitrary<T>, parse: (input: T) => void): void {
 }
 
 describe("parsers, given anything", () => {
-  it("read addresses of servers, or say what is wrong with them", () => {
-    holds(places, (typed) => {
+  it("read addresses of servers, or say what is wrong with them", async () => {
+    await holds(places, (typed) => {
       const redis = parseUrl(typed);
       if (isLocation(redis)) assert.ok(redis.socket !== undefined || (redis.port > 0 && redis.port < 65_536), typed);
       const place = parseHostPort(typed);
@@ -87,36 +87,36 @@ describe("parsers, given anything", () => {
     });
   });
 
-  it("read what is typed into “Go to…”, below the connection only", () => {
+  it("read what is typed into “Go to…”, below the connection only", async () => {
     for (const parse of [goToPath, goToKey, ...kafka.goTo.map((way) => way.parse)])
-      holds(words, (typed) => {
+      await holds(words, (typed) => {
         const address = parse(typed, root("p", "c"));
         if ("path" in address) assert.deepEqual([address.profile, address.connection], ["p", "c"]);
       });
   });
 
-  it("read any settings as profiles and problems", () => {
-    holds(fc.anything({ withNullPrototype: true, maxDepth: 4 }), (value) => {
+  it("read any settings as profiles and problems", async () => {
+    await holds(fc.anything({ withNullPrototype: true, maxDepth: 4 }), (value) => {
       const checked = checkProfiles([{ origin: "user", value }], systems, {});
       for (const { access } of checked.profiles) assert.ok(access === "observe" || access === "edit");
     });
   });
 
-  it("read what members of a consumer group write, or nothing", () => {
-    holds(bytes, (some) => {
+  it("read what members of a consumer group write, or nothing", async () => {
+    await holds(bytes, (some) => {
       readSubscription(some);
       readAssignment(some);
     });
   });
 
-  it("read any answer of Redis, or say that it is none", () => {
-    holds(fc.anything(), (value) => void isReply(value));
-    for (const read of [arrayIn, bigIn, bytesIn, infoIn, numberIn, scanIn, clientsIn]) holds(reply, read);
+  it("read any answer of Redis, or say that it is none", async () => {
+    await holds(fc.anything(), (value) => void isReply(value));
+    for (const read of [arrayIn, bigIn, bytesIn, infoIn, numberIn, scanIn, clientsIn]) await holds(reply, read);
   });
 
-  it("read what is typed for an edit, or say what is wrong with it", () => {
+  it("read what is typed for an edit, or say what is wrong with it", async () => {
     const typed = fc.oneof(words, fc.stringMatching(/^[-+=,:;\\ugoarwxXt0-9a-z. ]{0,40}$/));
-    holds(typed, (said) => {
+    await holds(typed, (said) => {
       const pairs = parsePairs(said, ":");
       if (arePairs(pairs)) assert.ok(pairs.every(({ name }) => name !== ""));
       const change = parseMode(said);
@@ -128,11 +128,11 @@ describe("parsers, given anything", () => {
     });
   });
 
-  it("read where a NameNode sends us to, its checksums and its errors, or nothing", () => {
+  it("read where a NameNode sends us to, its checksums and its errors, or nothing", async () => {
     const from = { protocol: "http:", host: "nn", port: 9870, prefix: "" } as const;
     const query = fc.constantFrom("", "/webhdfs/v1/a?op=OPEN", "/gateway/a/webhdfs/data/v1/a?_=b");
     const sentTo = fc.tuple(places, query).map(([place, rest]) => place + rest);
-    holds(fc.tuple(sentTo, fc.array(words, { maxLength: 3 })), ([location, path]) => {
+    await holds(fc.tuple(sentTo, fc.array(words, { maxLength: 3 })), ([location, path]) => {
       const redirect = readRedirect(location, { from, operation: "OPEN", path }, new Map());
       assert.ok(
         redirect.origin.port > 0 && redirect.origin.port < 65_536 && /^https?:$/.test(redirect.origin.protocol),
@@ -140,7 +140,7 @@ describe("parsers, given anything", () => {
       assert.doesNotMatch(redirect.target, /[\r\n ]/);
     });
     const sums = fc.oneof(words, fc.stringMatching(/^MD5-of-\d{0,14}MD5-of-\d{0,12}CRC32C?$/));
-    holds(fc.tuple(sums, words), ([algorithm, digits]) => {
+    await holds(fc.tuple(sums, words), ([algorithm, digits]) => {
       const sum = parseSum(algorithm, digits);
       if (sum) assert.ok(Number.isSafeInteger(sum.bytesPerCrc) && /^[0-9a-f]{32}$/.test(sum.md5));
     });
@@ -150,26 +150,26 @@ describe("parsers, given anything", () => {
       fc.record({ RemoteException: fc.jsonValue() }).map((said) => JSON.stringify(said)),
     );
     const headers = fc.record({ location: words, "www-authenticate": words }, { requiredKeys: [] });
-    holds(fc.tuple(fc.integer({ min: 100, max: 999 }), headers, json), ([status, said, body]) => {
+    await holds(fc.tuple(fc.integer({ min: 100, max: 999 }), headers, json), ([status, said, body]) => {
       assert.ok(isFailure(statusFailure({ status, headers: said, body }, { host: "nn:1", role: "NameNode" }, "/f")));
     });
-    holds(words, (cursor) => void parseCursor(cursor));
+    await holds(words, (cursor) => void parseCursor(cursor));
   });
 
-  it("read the number of a schema before a value, or none", () => {
-    holds(bytes, (some) => {
+  it("read the number of a schema before a value, or none", async () => {
+    await holds(bytes, (some) => {
       const schema = readSchemaId(some);
       assert.ok(schema === undefined || (schema > 0 && some[0] === 0));
     });
   });
 
-  it("read whatever a workspace has kept as watches", () => {
+  it("read whatever a workspace has kept as watches", async () => {
     const entry = fc.record({
       connection: fc.oneof(words, fc.constant("cluster://p/c")),
       id: words,
       told: fc.anything(),
     });
-    holds(fc.oneof(fc.array(fc.oneof(entry, fc.anything())), fc.anything()), (kept) => {
+    await holds(fc.oneof(fc.array(fc.oneof(entry, fc.anything())), fc.anything()), (kept) => {
       const memento = { get: () => kept, update: async () => {}, keys: () => [] };
       const [state, ignore] = [{ status: "waiting" } as const, () => {}];
       const idle = { state, set: ignore, setVisibleRows: ignore, read: ignore, refresh: ignore, dispose: ignore };
@@ -187,9 +187,9 @@ describe("parsers, given anything", () => {
     });
   });
 
-  it("match names by any filter and pattern, in time", () => {
-    holds(fc.tuple(words, words), ([filter, name]) => void matcher(filter)(name));
-    holds(fc.tuple(bytes, bytes), ([pattern, name]) => void globber(pattern)(name));
+  it("match names by any filter and pattern, in time", async () => {
+    await holds(fc.tuple(words, words), ([filter, name]) => void matcher(filter)(name));
+    await holds(fc.tuple(bytes, bytes), ([pattern, name]) => void globber(pattern)(name));
     // What takes a careless matcher years.
     assert.equal(globber(Buffer.from(`${"a*".repeat(30)}b`))(Buffer.alloc(2_000, "a")), false);
     assert.equal(matcher(`${"a*".repeat(30)}b`)("a".repeat(2_000)), false);
@@ -228,8 +228,8 @@ describe("parsers, given anything", () => {
     assert.equal(new Set(localNames(same)).size, same.length);
   });
 
-  it("show any bytes as a hex dump of whole lines", () => {
-    holds(bytes, (some) => {
+  it("show any bytes as a hex dump of whole lines", async () => {
+    await holds(bytes, (some) => {
       const lines = hexdump(some).split("\n").filter(Boolean);
       assert.equal(lines.length, Math.ceil(some.length / 16));
     });

@@ -1,7 +1,7 @@
 // @needs nothing @gate
 
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { child } from "../../src/core/address";
 import type { SearchQuery } from "../../src/core/contract/search";
 import { withoutShortcuts } from "../../src/core/shortcuts";
@@ -79,7 +79,7 @@ describe("a search or count of files with a condition on a partition", () => {
     const words = fc.tuple(test, fc.constantFrom("and", "or", "and not"), test);
     const content = fc.constantFrom("id,a\n1,1\n2,x\n", "id;b\n1;1,5\n2;2,5\n", '{"id":1,"a":1}\n{"id":2}\n');
     const files = fc.array(fc.tuple(fc.array(folder, { maxLength: 3 }), content), { minLength: 4, maxLength: 8 });
-    const property = fc.asyncProperty(files, words, async (all, condition) => {
+    const property = fc.property(files, words, async (all, condition) => {
       const entries = all.map(([names, rows], at) => [[...names, `f${at}`].join("/"), rows]);
       await searchBothWays(new MemoryTree(Object.fromEntries(entries)), { expression: condition.join(" ") });
     });

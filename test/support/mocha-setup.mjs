@@ -17,7 +17,7 @@ process.env.CLUSTER_OBSERVER_LOCKS_FOLDER = locksFolder;
 process.env.CLUSTER_OBSERVER_FINDINGS_FOLDER = join(locksFolder, "findings");
 process.once("exit", () => rmSync(locksFolder, { recursive: true, force: true }));
 
-// Tests load the CommonJS build, which has its own settings.
+// Tests load it with `require`, which may give another instance than `import`.
 createRequire(import.meta.url)("fast-check").configureGlobal({
   seed: Number(process.env.CLUSTER_OBSERVER_TEST_SEED ?? 1),
 });

@@ -1,7 +1,7 @@
 // @needs nothing @gate
 
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { nested } from "../../src/connections/profile";
 import { checkProfiles } from "../../src/connections/profile-check";
 import type { FoundConnection } from "../../src/core/contract/found-connection";
@@ -325,7 +325,7 @@ describe("connection strings", () => {
     for (const input of others) assert.deepEqual(parseConnectionString(input), [], input);
   });
 
-  it("yield any password, and only as a secret", () => {
+  it("yield any password, and only as a secret", async () => {
     const forms = [
       (password: string) => `mongodb://u:${encodeURIComponent(password)}@h/db?w=1`,
       (password: string) => `amqp://u:${password.replace(/[%=]|(?<=:)\//g, encodeURIComponent)}@h/v`,
@@ -335,7 +335,7 @@ describe("connection strings", () => {
           `sasl.jaas.config=x.PlainLoginModule required password=${JSON.stringify(password).replaceAll("\\", "\\\\")};`,
         ),
     ];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...forms), fc.string(), (form, middle) => {
         const password = `x${middle}y`;
         assert.deepEqual(only(form(password)), { ...only(form("pw")), secrets: { password } });
@@ -344,8 +344,8 @@ describe("connection strings", () => {
     );
   });
 
-  it("never throw, and set only known fields, however they are damaged", () => {
-    fc.assert(
+  it("never throw, and set only known fields, however they are damaged", async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...inputs), fc.nat(120), fc.nat(5), fc.string(), (input, at, cut, noise) => {
         for (const { system, values } of parseConnectionString(input.slice(0, at) + noise + input.slice(at + cut))) {
           const plain = findSystem(system)?.fields.filter(({ type }) => type !== "secret");

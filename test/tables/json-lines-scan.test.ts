@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { formatBatch } from "../../src/cli/output/json-lines";
 import type { SearchQuery } from "../../src/core/contract/search";
 import { formatValue } from "../../src/core/values/format-value";
@@ -19,6 +19,7 @@ import { streamRows, type TakeBatch } from "../../src/tables/stream-rows";
 import type { RowOrder } from "../../src/tables/top-rows";
 import { damagedObject, jsonObject, NUMBERS, STRINGS } from "../decoders/json/records";
 import { filesOf } from "../decoders/tables/memory-files";
+import { sample } from "../support/sample";
 import { NEVER, say } from "../support/session";
 import { choose, createRandom } from "./random-parquet";
 
@@ -27,7 +28,7 @@ type Random = ReturnType<typeof createRandom>;
 const ROUNDS = 15 * Number(process.env.CLUSTER_OBSERVER_SEEDS ?? 1);
 const PATHS = ["n", "s", "c", "a.b", "a.c", "a.a.b", "a.none", "a", "b", "b.a", "é"];
 const otherLine = fc.constantFrom("", " \t", " INFO started", "[1]", "7", "{}", '\ufeff{"n":1}', '{"n":1}{"n":2}');
-const ODD_LINES = fc.sample(fc.oneof(jsonObject, damagedObject, otherLine), { seed: 1, numRuns: 300 });
+const ODD_LINES = sample(fc.oneof(jsonObject, damagedObject, otherLine), { seed: 1, numRuns: 300 });
 
 /** Sparse records with their fields in any order. @param oddShare of other lines, in percent */
 function writeLines(random: Random, rows: number, oddShare: number): Buffer {

@@ -5,7 +5,7 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { withoutShortcuts } from "../../src/core/shortcuts";
 import { formatValue } from "../../src/core/values/format-value";
 import { DecodeError } from "../../src/decoders/budget";
@@ -152,7 +152,7 @@ describe("a condition on a partition", () => {
     const test = fc.constantFrom("id > 1", ...tests.flatMap((one) => [`a ${one}`, `not b ${one}`]));
     const operator = fc.constantFrom("and", "or", "and not");
     const paths = fc.array(fc.array(folder, { maxLength: 3 }), { minLength: 4, maxLength: 8 });
-    const property = fc.asyncProperty(paths, fc.boolean(), fc.tuple(test, operator, test), (all, isCsv, words) => {
+    const property = fc.property(paths, fc.boolean(), fc.tuple(test, operator, test), (all, isCsv, words) => {
       const entries = [["a= ", "b=1"], ...all].map((names, id) => [
         [...names, `f${id}.${isCsv ? "csv" : "jsonl"}`].join("/"),
         isCsv ? `id,a\n${id},1\n` : `{"id":${id},"a":1}\n`,
@@ -272,7 +272,7 @@ describe("a deletion vector", () => {
   });
 
   it("is decoded or rejected, whichever byte is changed under a valid checksum", async () => {
-    const property = fc.asyncProperty(fc.integer({ min: -80, max: 80 }), fc.nat(255), async (at, byte) => {
+    const property = fc.property(fc.integer({ min: -80, max: 80 }), fc.nat(255), async (at, byte) => {
       const bytes = Buffer.from(stored);
       bytes[at < 0 ? bytes.length + at : at] = byte;
       bytes.writeUInt32BE(crc32(bytes.subarray(5, -4)), bytes.length - 4);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { escapeMarkup } from "../../src/vscode/escape-markup";
 import { filesEnding } from "../support/files";
 
@@ -18,9 +18,9 @@ describe("words with names of strangers in them", () => {
     assert.equal(escapeMarkup("nothing to change"), "nothing to change");
   });
 
-  it("hold none, whatever is in them, and lose nothing", () => {
+  it("hold none, whatever is in them, and lose nothing", async () => {
     const piece = fc.constantFrom("[", "]", "(", ")", "$", "x", "command:a", "\u200b");
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece), (pieces) => {
         const name = pieces.join("");
         const said = escapeMarkup(name);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { findGroup, listBindings, parseContainers, parseDetails } from "../../../src/connections/containers/container";
 import { composeService, toContainers } from "../../support/containers/engine-forms";
 
@@ -97,7 +97,7 @@ describe("the parsers of an engine's responses", () => {
     Config: or(fc.record(members("Hostname", "Entrypoint", "Cmd", "Env"))),
   });
 
-  it("take any JSON, and give only valid ports, prefixes and texts", () => {
+  it("take any JSON, and give only valid ports, prefixes and texts", async () => {
     const property = fc.property(or(response), (value) => {
       for (const { ports, networks } of parseContainers([value])) {
         for (const { port } of ports) assert.ok(Number.isInteger(port) && port > 0 && port < 65_536);
@@ -105,6 +105,6 @@ describe("the parsers of an engine's responses", () => {
       }
       for (const part of Object.values(parseDetails(value)).flat()) assert.equal(typeof part, "string");
     });
-    fc.assert(property, { numRuns: 200 });
+    await fc.assert(property, { numRuns: 200 });
   });
 });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { proxyFromPac, proxyFromSettings } from "../../../src/connections/dialer/proxy/choose-proxy";
 import { checkRoute, parseProxy } from "../../../src/systems/kit/connection/route-fields";
 
@@ -18,9 +18,9 @@ describe("route settings", () => {
     assert.equal(checkRoute({ ssh: "", proxy: "http://b" }), undefined);
   });
 
-  it("decodes any login in a proxy URL", () => {
+  it("decodes any login in a proxy URL", async () => {
     const part = fc.string({ minLength: 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(part, part, (user, password) => {
         const parsed = parseProxy(`socks5h://${encodeURIComponent(user)}:${encodeURIComponent(password)}@[::1]`);
         assert.deepEqual(parsed, { protocol: "socks5", host: "::1", port: 1080, user, password });

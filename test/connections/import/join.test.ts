@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { importProject } from "./project";
 
 const cache = (port: number, more = "") => `services:\n  cache: {image: redis, ports: ["${port}:6379"], ${more}}`;
@@ -106,7 +106,7 @@ describe("joining a client's settings with its Compose service", () => {
 
   it("gives each of any stacks the password beside it", () =>
     fc.assert(
-      fc.asyncProperty(fc.shuffledSubarray([".", "a", "a/b", "c", "docker", "demo", "a/deploy"]), async (folders) => {
+      fc.property(fc.shuffledSubarray([".", "a", "a/b", "c", "docker", "demo", "a/deploy"]), async (folders) => {
         const files = folders.flatMap((folder, index) => [
           [`${folder}/compose.yml`, cache(7000 + index)],
           [`${folder}/.env`, URL.replace("pw", `pw${index}`)],

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { symlinkSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { absolutePath } from "../../../src/connections/import/build-connection";
 import { buildCandidate } from "../../../src/connections/import/candidate";
 import { locate } from "../../../src/connections/import/origin";
@@ -128,7 +128,7 @@ KAFKA_BROKERS=a:1\nKAFKA_SASL_USERNAME=app\nKAFKA_SASL_PASSWORD='a$b'\nKAFKA_CON
       .string()
       .filter((part) => !/[${]/.test(part))
       .map((part) => `canary${part}`);
-    const property = fc.asyncProperty(passwords, async (password) => {
+    const property = fc.property(passwords, async (password) => {
       const { secrets, values, details } = await importProject({
         ".env": `URL="redis://:${encodeURIComponent(password)}@localhost:1"`,
         "application.yml": JSON.stringify({ spring: { redis: { port: 1, password } } }),

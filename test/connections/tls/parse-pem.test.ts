@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import { rootCertificates } from "node:tls";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parsePem } from "../../../src/connections/tls/parse-pem";
 
 describe("parsePem", () => {
   const { raw } = new X509Certificate(rootCertificates[0] ?? "");
 
-  it("reads the same certificate however its lines are wrapped", () => {
+  it("reads the same certificate however its lines are wrapped", async () => {
     const separators = fc.constantFrom("\n", "\r", "\r\n", " ", "", "\\n", " \\\n  ", "\n\n\t", "\u00a0\n");
     const property = fc.property(
       fc.integer({ min: 1, max: 200 }),
@@ -22,6 +22,6 @@ describe("parsePem", () => {
         ]);
       },
     );
-    fc.assert(property, { seed: 7468 });
+    await fc.assert(property, { seed: 7468 });
   });
 });

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { BoundedMap } from "../../../src/core/collections/bounded-map";
 
 describe("a bounded map", () => {
-  it("keeps and evicts what a list of the newest entries does", () => {
+  it("keeps and evicts what a list of the newest entries does", async () => {
     const step = fc.tuple(fc.nat(20), fc.nat(7), fc.nat(12));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { size: "large" }), (steps) => {
         let list: [number, number][] = [];
         const evicted: unknown[] = [];

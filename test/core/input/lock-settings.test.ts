@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { lockSettingsProblem, readConvention, readLockSettings } from "../../../src/core/input/lock-settings";
 import { english, render } from "../../../src/core/text";
 
@@ -63,8 +63,8 @@ describe("the settings of locks", () => {
     });
   }
 
-  it("never throw, whatever is written", () => {
-    fc.assert(
+  it("never throw, whatever is written", async () => {
+    await fc.assert(
       fc.property(fc.string(), fc.string(), (pattern, way) => {
         const values = { "locks.conventions": { [pattern]: way } };
         const good = lockSettingsProblem(values) === undefined;

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parsePosition } from "../../../src/cli/flag-values";
 import { isRelativeTime, parseMoment } from "../../../src/core/input/moment";
 import { TIME_EXAMPLES } from "../../../src/core/input/time-examples";
@@ -50,7 +50,7 @@ describe("a typed time", () => {
     assert.match(parse("02:30", "2026-03-29T12:00Z"), /skipped by a clock change/);
   });
 
-  it("is the instant that the zone's clock showed, also around a clock change", () => {
+  it("is the instant that the zone's clock showed, also around a clock change", async () => {
     const nearChange = fc.oneof(fc.integer({ min: -90, max: 90 }), fc.integer({ min: -1_500, max: 1_500 }));
     const property = fc.property(
       fc.constantFrom(...CHANGES),
@@ -73,7 +73,7 @@ describe("a typed time", () => {
           assert.equal(parseMoment(input, timeZone, now), instant, input);
       },
     );
-    fc.assert(property, { numRuns: 150 });
+    await fc.assert(property, { numRuns: 150 });
   });
 
   it("means the same in every field, for each example of the help", () => {

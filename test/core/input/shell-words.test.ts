@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { joinWords, splitWords } from "../../../src/core/input/shell-words";
 
 describe("the words of a command line", () => {
@@ -13,7 +13,9 @@ describe("the words of a command line", () => {
 
   it("are undefined if a quote is open", () => assert.equal(splitWords("a 'b"), undefined));
 
-  it("survive a round trip", () => {
-    fc.assert(fc.property(fc.array(fc.string()), (words) => assert.deepEqual(splitWords(joinWords(words)), words)));
+  it("survive a round trip", async () => {
+    await fc.assert(
+      fc.property(fc.array(fc.string()), (words) => assert.deepEqual(splitWords(joinWords(words)), words)),
+    );
   });
 });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { layOutJson } from "../../../src/core/json/json-layout";
 
 const layOut = (json: string, indent?: string) => Buffer.from(layOutJson(Buffer.from(json), indent)).toString();
@@ -27,8 +27,8 @@ describe("layOutJson", () => {
     assert.equal(layOut('"text"'), '"text"');
   });
 
-  it("means the same, however it was set out before", () => {
-    fc.assert(
+  it("means the same, however it was set out before", async () => {
+    await fc.assert(
       fc.property(fc.json(), fc.constantFrom(undefined, 1, 4), (json, spaces) => {
         const written = JSON.stringify(JSON.parse(json), undefined, spaces);
         const laidOut = layOut(written);

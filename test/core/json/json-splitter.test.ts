@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { CLOSE_ARRAY, COMMA, isJsonSpace, JsonSplitter } from "../../../src/core/json/json-splitter";
 
 /** Parses the items of an array whose bytes arrive in chunks. The sizes repeat. */
@@ -28,12 +28,12 @@ function split(json: string, sizes: readonly number[]): unknown[] {
 }
 
 describe("the splitter of JSON arrays", () => {
-  it("finds the items that JSON.parse finds, for any chunks", () => {
+  it("finds the items that JSON.parse finds, for any chunks", async () => {
     const string = fc.string({ unit: fc.constantFrom(...'"\\[]{},\n\u0001 aé😀') });
     const nested = fc.dictionary(string, fc.oneof(string, fc.array(string)));
     const arrays = fc.array(fc.oneof(string, nested, fc.jsonValue()));
     const sizes = fc.tuple(fc.array(fc.nat(8)), fc.integer({ min: 1, max: 200 })).map((parts) => parts.flat());
-    fc.assert(
+    await fc.assert(
       fc.property(arrays, sizes, fc.constantFrom("", " ", "\r\t"), (array, chunks, indent) => {
         const json = JSON.stringify(array, undefined, indent);
         assert.deepEqual(split(json, chunks), JSON.parse(json));

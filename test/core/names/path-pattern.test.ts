@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { compilePathPattern } from "../../../src/core/names/path-pattern";
 
 describe("a pattern of paths", () => {
-  it("matches only the name itself once its special characters are escaped", () => {
+  it("matches only the name itself once its special characters are escaped", async () => {
     const name = fc.string({ unit: fc.constantFrom(..."ab*?[]{},!^-é😀"), minLength: 1, maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(name, name, (one, other) => {
         const selects = compilePathPattern(`{x,${one.replace(/[*?[\]{},]/g, "\\$&")}}`);
         assert.deepEqual([selects([one], false), selects([other], false)], [true, one === other]);

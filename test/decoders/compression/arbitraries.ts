@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** The same inputs in every run. FUZZ=100000 tries more of them. */
 export const SEEDED = { seed: 1, numRuns: Number(process.env.FUZZ) || 200 };

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Budget, DecodeError, endsEarly, LimitError } from "../../../src/decoders/budget";
 import { bunzip2 } from "../../../src/decoders/compression/bzip2";
 import { SEEDED } from "./arbitraries";
@@ -20,8 +20,8 @@ const TWO_BLOCKS = {
 const ZEROS_40_MB = base64("QlpoOTFBWSZTWdjs3f4BMl9ACMAAABAACCAAMMwJqmmgSlFbUBKUV4u5IpwoSGx2bv8A");
 
 describe("bzip2", () => {
-  it("reads concatenated streams of different levels", () => {
-    fc.assert(
+  it("reads concatenated streams of different levels", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.constantFrom(EMPTY, SHORT, TWO_BLOCKS), { minLength: 1, maxLength: 4 }), (streams) => {
         assert.equal(read(Buffer.concat(streams.map(({ bytes }) => bytes))), streams.map(({ text }) => text).join(""));
       }),

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { compress } from "lz4js";
 import { Budget, isDamage } from "../../../src/decoders/budget";
 import { lz4Block } from "../../../src/decoders/compression/lz4";
@@ -23,14 +23,14 @@ function decompressInJavaScript(block: Uint8Array): Uint8Array | undefined {
 }
 
 describe("LZ4 in WebAssembly", () => {
-  it("decompresses what a library has compressed", () => {
+  it("decompresses what a library has compressed", async () => {
     const property = fc.property(content, (bytes) => {
       assert.deepEqual(decompressWholeBlock(toBlock(bytes))?.slice(0, -300), bytes);
     });
-    fc.assert(property, SEEDED);
+    await fc.assert(property, SEEDED);
   });
 
-  it("accepts and rejects the same changed or truncated blocks as JavaScript", () => {
+  it("accepts and rejects the same changed or truncated blocks as JavaScript", async () => {
     const changes = fc.array(fc.tuple(fc.nat(), fc.oneof(fc.nat(255), fc.constantFrom(0, 255))), { maxLength: 3 });
     const property = fc.property(content, changes, fc.option(fc.nat(), { freq: 2 }), (bytes, changed, cut) => {
       const whole = toBlock(bytes);
@@ -38,7 +38,7 @@ describe("LZ4 in WebAssembly", () => {
       const block = cut === null ? whole : whole.subarray(0, cut % whole.length);
       assert.deepEqual(decompressWholeBlock(block), decompressInJavaScript(block));
     });
-    fc.assert(property, { ...SEEDED, numRuns: SEEDED.numRuns * 5 });
+    await fc.assert(property, { ...SEEDED, numRuns: SEEDED.numRuns * 5 });
   });
 
   it("leaves a block to JavaScript if the output exceeds its memory", () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { compress as lz4 } from "lz4js";
 import { compress as snappy } from "snappyjs";
 import { Budget, DecodeError, LimitError } from "../../../src/decoders/budget";
@@ -26,8 +26,8 @@ const ZEROS_OF_ZSTD = Buffer.from(
 
 describe("what was packed by a library", () => {
   for (const [name, pack] of Object.entries(PACKERS) as [Compression, (bytes: Uint8Array) => Uint8Array][]) {
-    it(`is unpacked, whatever it is: ${name}`, () => {
-      fc.assert(
+    it(`is unpacked, whatever it is: ${name}`, async () => {
+      await fc.assert(
         fc.property(content, (bytes) => assert.ok(unpacked(name, pack(bytes)).equals(bytes))),
         SEEDED,
       );

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { compress } from "snappyjs";
 import { Budget, isDamage } from "../../../src/decoders/budget";
 import { Output } from "../../../src/decoders/compression/output";
@@ -31,7 +31,7 @@ function inJavaScript(block: Uint8Array): Uint8Array | undefined {
 }
 
 describe("Snappy in WebAssembly", () => {
-  it("accepts and rejects the same whole, changed or truncated blocks as JavaScript", () => {
+  it("accepts and rejects the same whole, changed or truncated blocks as JavaScript", async () => {
     const changes = fc.array(fc.tuple(fc.nat(), fc.oneof(fc.nat(255), fc.constantFrom(0, 252, 255))), { maxLength: 2 });
     const property = fc.property(content, changes, fc.option(fc.nat(), { freq: 2 }), (bytes, changed, cut) => {
       const whole = compress(bytes);
@@ -43,7 +43,7 @@ describe("Snappy in WebAssembly", () => {
         attempt(() => inJavaScript(block)),
       );
     });
-    fc.assert(property, { ...SEEDED, numRuns: SEEDED.numRuns * 5 });
+    await fc.assert(property, { ...SEEDED, numRuns: SEEDED.numRuns * 5 });
   });
 
   it("repeats a pattern of any length, with a distance of four bytes", () => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { compress } from "snappyjs";
 import { Budget, DecodeError, doesNotFit, endsEarly } from "../../../src/decoders/budget";
 import { cutSnappyBlock, snappyBlock } from "../../../src/decoders/compression/snappy";
@@ -8,8 +8,8 @@ import { content, SEEDED } from "./arbitraries";
 const read = (block: Uint8Array) => snappyBlock(block, new Budget());
 
 describe("a Snappy block", () => {
-  it("is rejected when truncated, while its beginning stays readable", () => {
-    fc.assert(
+  it("is rejected when truncated, while its beginning stays readable", async () => {
+    await fc.assert(
       fc.property(content, fc.nat(), (bytes, position) => {
         const block = compress(bytes);
         const cut = block.subarray(0, position % block.length);
@@ -23,8 +23,8 @@ describe("a Snappy block", () => {
     );
   });
 
-  it("is rejected when damaged, or read alike by both decoders, and does not affect the next block", () => {
-    fc.assert(
+  it("is rejected when damaged, or read alike by both decoders, and does not affect the next block", async () => {
+    await fc.assert(
       fc.property(content, fc.nat(), fc.uint8Array({ minLength: 1, maxLength: 5 }), (bytes, position, noise) => {
         const block = compress(bytes);
         const damaged = block.map((byte, at) => noise[at - (position % block.length)] ?? byte);

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import zlib from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { coverageWarning } from "../../../src/core/coverage";
 import { Budget, DecodeError, LimitError } from "../../../src/decoders/budget";
 import { decompressedSource } from "../../../src/decoders/compression/stream";
@@ -73,7 +73,7 @@ const streamed = (file: Uint8Array, size: number): ByteSource =>
 describe("zstd data of several frames", () => {
   it("is read completely, from a buffer and from a stream", () =>
     fc.assert(
-      fc.asyncProperty(anyFile, chunkSize, async ({ plain, file }, size) => {
+      fc.property(anyFile, chunkSize, async ({ plain, file }, size) => {
         assert.ok(plain.equals(unzstd(file, new Budget({ unpacked: 1e6 }))));
         const source = streamed(file, size);
         assert.ok(plain.equals(await source.read(0, 1e6, signal)));
@@ -84,7 +84,7 @@ describe("zstd data of several frames", () => {
 
   it("gives the complete frames and then an error if the last one is truncated", () =>
     fc.assert(
-      fc.asyncProperty(anyFile, anyFrame, fc.nat(), chunkSize, async ({ plain, file }, { frame }, position, size) => {
+      fc.property(anyFile, anyFrame, fc.nat(), chunkSize, async ({ plain, file }, { frame }, position, size) => {
         const cut = Buffer.concat([file, frame.subarray(0, 1 + (position % (frame.length - 1)))]);
         assert.throws(() => unzstd(cut, new Budget()), /Unexpected end of data/);
         const source = streamed(cut, size);

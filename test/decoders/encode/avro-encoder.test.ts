@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { BinaryWriter } from "@bufbuild/protobuf/wire";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { DecodeError, LimitError } from "../../../src/decoders/budget";
 import { encoded, exampleText, registered, shownJson } from "./encoded";
 
@@ -51,7 +51,7 @@ describe("encoding Avro", () => {
     );
     const others = fc.shuffledSubarray(["null", "string", "double", "float", "boolean", "bytes"]);
     await fc.assert(
-      fc.asyncProperty(typed, others, async ([type, value], before) => {
+      fc.property(typed, others, async ([type, value], before) => {
         const schema = avro([...before, type]);
         const hex = Buffer.from(new BinaryWriter().sint64(before.length).sint64(value).finish()).toString("hex");
         assert.deepEqual(await encoded(schema, shownJson(schema, hex)), { hex, problems: [] });
@@ -79,7 +79,7 @@ describe("encoding Avro", () => {
       fc.string({ unit: "binary" }),
     ] as const;
     await fc.assert(
-      fc.asyncProperty(...values, async (scale, unscaled, float, double, string) => {
+      fc.property(...values, async (scale, unscaled, float, double, string) => {
         const number = `${unscaled}e-${scale}`;
         const [one, two] = [float, double].map((value) => (Number.isFinite(value) ? String(value) : `"${value}"`));
         const json = `{"bytes":${number},"fixed":${number},"float":${one},"double":${two},"string":${JSON.stringify(string)}}`;
@@ -287,7 +287,7 @@ describe("encoding Avro", () => {
       ),
     }));
     await fc.assert(
-      fc.asyncProperty(schema, fc.json({ maxDepth: 2 }), async (definition, json) => {
+      fc.property(schema, fc.json({ maxDepth: 2 }), async (definition, json) => {
         try {
           await encoded(avro(definition), json);
           await encoded(avro(definition), exampleText(avro(definition)));

@@ -1,7 +1,7 @@
 // @needs nothing @gate
 
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { compactJson, parseInput } from "../../../src/decoders/encode/json-input";
 import { InputError } from "../../../src/decoders/encode/problems";
 import { encoded, exampleText, registered } from "./encoded";
@@ -9,8 +9,8 @@ import { encoded, exampleText, registered } from "./encoded";
 const json = (schema: unknown, references = {}) => registered("JSON", schema, references);
 
 describe("typed JSON", () => {
-  it("keeps every value, and the digits of numbers", () => {
-    fc.assert(
+  it("keeps every value, and the digits of numbers", async () => {
+    await fc.assert(
       fc.property(fc.jsonValue({ stringUnit: "binary" }), (value) => {
         assert.equal(compactJson(parseInput(JSON.stringify(value, undefined, 2))), JSON.stringify(value));
       }),

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { encoded, exampleText, registered, shownJson } from "./encoded";
 
 const read = (name: string) => readFileSync(join(__dirname, "../vectors", name), "utf8");
@@ -38,7 +38,7 @@ describe("encoding Protobuf", () => {
       [32n, 64n].map((bits) => fc.tuple(fc.constant(`${name}${bits}`), range(bits, !/^[uf]/.test(name)))),
     );
     await fc.assert(
-      fc.asyncProperty(fc.oneof(...typed), fc.constantFrom("proto2", "proto3"), async ([type, value], syntax) => {
+      fc.property(fc.oneof(...typed), fc.constantFrom("proto2", "proto3"), async ([type, value], syntax) => {
         const fields = `optional ${type} a = 1; repeated ${type} b = 536870911; map<${type}, ${type}> c = 3;`;
         const schema = proto(`syntax = "${syntax}"; message M { ${fields} }`);
         const json = `{"a":${value},"b":[0,${value}],"c":[{"key":${value},"value":${value}}]}`;

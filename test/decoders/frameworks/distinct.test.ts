@@ -2,12 +2,13 @@
 
 import assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodedLine } from "../../../src/core/values/decoded-json";
 import { Budget } from "../../../src/decoders/budget";
 import { createDecoder } from "../../../src/decoders/decode";
 import { decodeKryo } from "../../../src/decoders/values/kryo/kryo";
 import { DocumentDecoder, formatText, problemLines } from "../../../src/systems/kit/decoded-value";
+import { sample } from "../../support/sample";
 import { spoiled, survives } from "../spoiled";
 import values from "../vectors/values.json";
 import { CACHED, KEY, placeOf, show, VALUE, VECTOR_NAMES, vector } from "./vectors";
@@ -35,7 +36,7 @@ describe("different values look different", () => {
     fc.array(fc.constantFrom(0, 0, 0, 0, 1, 2, 0x31, 0x40, 0x70, 0x80, 0xff), { minLength: 1, maxLength });
 
   it("if one has trailing bytes", async () => {
-    const property = fc.asyncProperty(fc.constantFrom(...SAMPLES), bytes(8), async ({ bytes, source }, suffix) => {
+    const property = fc.property(fc.constantFrom(...SAMPLES), bytes(8), async ({ bytes, source }, suffix) => {
       assert.notEqual(await show(Buffer.concat([bytes, Buffer.from(suffix)]), source), await show(bytes, source));
     });
     await fc.assert(property, { seed: SEED, numRuns: 400 });
@@ -51,7 +52,7 @@ describe("different values look different", () => {
     const pieces = fc.array(fc.oneof(bytes(4), fc.constantFrom(time, [0, 0, 0, 0], [0, 0, 0, 1])), { maxLength: 3 });
     for (const source of [KEY, VALUE, { ...KEY, name: "a-changelog" }, { ...VALUE, name: "a-repartition" }]) {
       const check = distinct();
-      for (const parts of fc.sample(pieces, { seed: SEED, numRuns: 400 })) {
+      for (const parts of sample(pieces, { seed: SEED, numRuns: 400 })) {
         const input = Buffer.from(parts.flat());
         check(await show(input, source), input);
       }

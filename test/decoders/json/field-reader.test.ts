@@ -1,7 +1,7 @@
 // @needs nothing @gate
 
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Decoded } from "../../../src/core/values/decoded";
 import { JsonFieldReader } from "../../../src/decoders/json/field-reader";
 import { decodeJson } from "../../../src/decoders/values/json";
@@ -16,7 +16,7 @@ function follow(path: string, value: Decoded) {
 }
 
 describe("the reader of JSON fields", () => {
-  it("gives the fields of the parser, and none if the parser rejects the value", () => {
+  it("gives the fields of the parser, and none if the parser rejects the value", async () => {
     let accepted = 0;
     const values = fc.oneof(
       jsonObject.map((json) => Buffer.from(json)),
@@ -29,7 +29,7 @@ describe("the reader of JSON fields", () => {
       const whole = decodeJson(bytes);
       for (const path of paths) assert.deepEqual(follow(path, pruned), follow(path, whole));
     });
-    fc.assert(property, { seed: 1, numRuns: 5_000 });
+    await fc.assert(property, { seed: 1, numRuns: 5_000 });
     assert.ok(accepted > 1_500, `${accepted}`);
   });
 

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Gap } from "../../../src/core/contract/coverage";
 import { english, render } from "../../../src/core/text";
 import { formatValue } from "../../../src/core/values/format-value";
@@ -106,7 +106,7 @@ describe("a scan of CSV", () => {
     it(`gives the cells and gaps of the rows ${title}`, async () => {
       let scanned = 0;
       const records = fc.array(record, { minLength: 4, maxLength: 20 });
-      const property = fc.asyncProperty(records, dialect, request, before, async (lines, options, asked, length) => {
+      const property = fc.property(records, dialect, request, before, async (lines, options, asked, length) => {
         const { delimiter } = options;
         const filler = `${`${"f".repeat(8_000)}${delimiter}`.repeat(3)}\n`.repeat(10).padEnd(length - 1, "f");
         const body = lines.map(([cells, end]) => cells.join(delimiter) + end).join("");

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Failure, type FailureCode, hasCode } from "../../../src/core/failure";
 import { verbatim } from "../../../src/core/text";
 import { openDirectory } from "../../../src/decoders/tables/directory";
@@ -60,34 +60,29 @@ const retrying = <T>(run: () => Promise<T>): Promise<T> =>
 
 describe("the coverage of a directory", () => {
   it("names, once, exactly what is missing from a reference scan", async () => {
-    const property = fc.asyncProperty(
-      directories,
-      fc.integer({ min: 1, max: 12 }),
-      fc.nat(30),
-      async (all, limit, jump) => {
-        const files = faulty(
-          filesOf(Object.fromEntries(all.map(({ path, ids, fault }) => [path, contentOf(ids, fault)]))),
+    const property = fc.property(directories, fc.integer({ min: 1, max: 12 }), fc.nat(30), async (all, limit, jump) => {
+      const files = faulty(
+        filesOf(Object.fromEntries(all.map(({ path, ids, fault }) => [path, contentOf(ids, fault)]))),
+      );
+      const table = await retrying(() => openDirectory(files, "/data", NEVER));
+      const page = (first: number) => retrying(() => table.rows(first, limit, NEVER, [0]));
+      const jumped = await page(jump);
+      const { rows, coverage, warning } = await scan({ rows: page }, limit);
+      const shown = rows.map(([id]) => id);
+      const expected = all.flatMap(({ folder, path, ids, fault }) => {
+        const isInSkipped = folder === "_hidden/" || folder === "denied/";
+        const isIntact = !isInSkipped && ["none", "unlisted", "timeout"].includes(fault);
+        assert.equal(
+          warning.includes(`/data/${isInSkipped ? folder.slice(0, -1) : path}:`),
+          !isIntact,
+          `${path}: ${warning}`,
         );
-        const table = await retrying(() => openDirectory(files, "/data", NEVER));
-        const page = (first: number) => retrying(() => table.rows(first, limit, NEVER, [0]));
-        const jumped = await page(jump);
-        const { rows, coverage, warning } = await scan({ rows: page }, limit);
-        const shown = rows.map(([id]) => id);
-        const expected = all.flatMap(({ folder, path, ids, fault }) => {
-          const isInSkipped = folder === "_hidden/" || folder === "denied/";
-          const isIntact = !isInSkipped && ["none", "unlisted", "timeout"].includes(fault);
-          assert.equal(
-            warning.includes(`/data/${isInSkipped ? folder.slice(0, -1) : path}:`),
-            !isIntact,
-            `${path}: ${warning}`,
-          );
-          return isIntact ? ids : ids.slice(0, ids.filter((id) => shown.includes(id)).length);
-        });
-        assert.deepEqual([shown, table.total], [expected, expected.length]);
-        assert.deepEqual(jumped.rows, rows.slice(jump, jump + jumped.rows.length));
-        for (const { amount } of coverage.gaps) assert.equal(amount?.count ?? 1, 1, warning);
-      },
-    );
+        return isIntact ? ids : ids.slice(0, ids.filter((id) => shown.includes(id)).length);
+      });
+      assert.deepEqual([shown, table.total], [expected, expected.length]);
+      assert.deepEqual(jumped.rows, rows.slice(jump, jump + jumped.rows.length));
+      for (const { amount } of coverage.gaps) assert.equal(amount?.count ?? 1, 1, warning);
+    });
     await fc.assert(property, { seed: 25, numRuns: 60 });
   });
 });

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Failure } from "../../../src/core/failure";
 import { english, render, verbatim } from "../../../src/core/text";
 import type { Table } from "../../../src/decoders/table";
@@ -81,19 +81,14 @@ describe("a scan of a directory", () => {
     const file = fc.tuple(fc.constantFrom(0, 1, ROWS), ending, fc.constantFrom(undefined, undefined, 0, 9));
     const conditions = fc.constantFrom({}, { expression: "id > 5" }, { text: "c2" });
     const format = fc.constantFrom("csv", "jsonl");
-    const property = fc.asyncProperty(
-      format,
-      fc.array(file, { maxLength: 5 }),
-      conditions,
-      async (kind, all, query) => {
-        const contents = all.map(([rows, last, cut]) => {
-          const lines = writeLines(kind, rows, last);
-          return cut === undefined ? lines : gzipSync(lines).subarray(0, -cut || undefined);
-        });
-        const files = toFiles(kind, [writeLines(kind, ROWS), ...contents]);
-        assert.deepEqual(await countCities(files, true, query), await countCities(files, false, query));
-      },
-    );
+    const property = fc.property(format, fc.array(file, { maxLength: 5 }), conditions, async (kind, all, query) => {
+      const contents = all.map(([rows, last, cut]) => {
+        const lines = writeLines(kind, rows, last);
+        return cut === undefined ? lines : gzipSync(lines).subarray(0, -cut || undefined);
+      });
+      const files = toFiles(kind, [writeLines(kind, ROWS), ...contents]);
+      assert.deepEqual(await countCities(files, true, query), await countCities(files, false, query));
+    });
     await fc.assert(property, { numRuns: 80 });
   });
 });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Failure } from "../../../src/core/failure";
 import { verbatim } from "../../../src/core/text";
 import { openDirectory } from "../../../src/decoders/tables/directory";
@@ -40,7 +40,7 @@ describe("the current snapshot", () => {
   it("is exact or has a warning, whichever file is missing or truncated", async () => {
     const fault = fc.record({ file: fc.nat(), length: fc.option(fc.nat(), { freq: 3 }) });
     const names = fc.constantFrom("delta", "delta-parts", "delta-v2-parquet", "iceberg-v1", "iceberg-v2");
-    const property = fc.asyncProperty(
+    const property = fc.property(
       names,
       fault,
       fc.integer({ min: 1, max: 6 }),

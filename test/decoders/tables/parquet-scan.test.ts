@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { crc32 } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isComplete, warningLines } from "../../../src/core/coverage";
 import { english, render } from "../../../src/core/text";
 import { bytesSource } from "../../../src/decoders/table";
@@ -95,7 +95,7 @@ describe("a scan of Parquet", () => {
   it("gives the same rows to concurrent requests in any order", async () => {
     const source = bytesSource(file(2, 3, 150));
     const requests = fc.array(fc.array(fc.tuple(fc.nat(449), fc.integer({ min: 1, max: 160 })), { maxLength: 3 }));
-    const property = fc.asyncProperty(requests, async (rounds) => {
+    const property = fc.property(requests, async (rounds) => {
       const table = await openParquet(source, signal);
       const check = async ([first, limit]: readonly [number, number]) => {
         const { rows, coverage } = await table.rows(first, limit, signal, [1]);

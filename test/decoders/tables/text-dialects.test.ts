@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { constants, gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { coverageWarning } from "../../../src/core/coverage";
 import { english, render } from "../../../src/core/text";
 import { openTable } from "../../../src/decoders/open-table";
@@ -100,7 +100,7 @@ describe("text tables", () => {
   it("reads back any cells in either escaping", async () => {
     const cell = fc.string({ unit: fc.constantFrom('"', "\\", ",", "\n", "\r\n", "a", "é"), maxLength: 5 });
     const table = fc.array(fc.tuple(cell, cell), { minLength: 1 });
-    const property = fc.asyncProperty(table, fc.constantFrom("double", "backslash"), async (rows, escaping) => {
+    const property = fc.property(table, fc.constantFrom("double", "backslash"), async (rows, escaping) => {
       const escaped = (one: string) =>
         escaping === "double" ? one.replaceAll('"', '""') : one.replace(/["\\]/g, "\\$&");
       const content = rows.map((row) => row.map((one) => `"${escaped(one)}"`).join()).join("\n");
@@ -140,14 +140,10 @@ describe("text tables", () => {
 
   it("finds the items of any JSON list", async () => {
     const scalar = fc.oneof(fc.nat(), fc.string({ unit: fc.constantFrom(...'"\\[]{}, \n') }), fc.constant(null));
-    const property = fc.asyncProperty(
-      fc.array(fc.oneof(scalar, fc.array(scalar))),
-      fc.nat(2),
-      async (items, indent) => {
-        const { rows, warning } = await read(JSON.stringify(items, undefined, indent), "jsonl");
-        assert.deepEqual([rows.map(([value]) => value), warning], [items, ""]);
-      },
-    );
+    const property = fc.property(fc.array(fc.oneof(scalar, fc.array(scalar))), fc.nat(2), async (items, indent) => {
+      const { rows, warning } = await read(JSON.stringify(items, undefined, indent), "jsonl");
+      assert.deepEqual([rows.map(([value]) => value), warning], [items, ""]);
+    });
     await fc.assert(property, { seed: 25 });
   });
 

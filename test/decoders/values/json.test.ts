@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Decimal, type Decoded, NumberLiteral } from "../../../src/core/values/decoded";
 import { decodedJson } from "../../../src/core/values/decoded-json";
 import { Budget, DecodeError, LimitError } from "../../../src/decoders/budget";
@@ -10,7 +10,7 @@ import { survives } from "../spoiled";
 const decode = (text: string, budget = new Budget()): Decoded => decodeJson(Buffer.from(text), budget);
 
 describe("JSON", () => {
-  it("agrees with JSON.parse about what is JSON", () => {
+  it("agrees with JSON.parse about what is JSON", async () => {
     const both = (json: string) => {
       let wanted: unknown;
       try {
@@ -44,8 +44,10 @@ describe("JSON", () => {
       "-",
     ];
     for (const json of wrong) both(json);
-    fc.assert(fc.property(fc.json({ maxDepth: 3 }), both));
-    fc.assert(fc.property(fc.json({ maxDepth: 3 }), fc.nat(), (json, at) => both(json.slice(0, at % json.length))));
+    await fc.assert(fc.property(fc.json({ maxDepth: 3 }), both));
+    await fc.assert(
+      fc.property(fc.json({ maxDepth: 3 }), fc.nat(), (json, at) => both(json.slice(0, at % json.length))),
+    );
   });
 
   it("keeps every digit as it was written", () => {
@@ -64,9 +66,9 @@ describe("JSON", () => {
     ]);
   });
 
-  it("writes any number as it was written", () => {
+  it("writes any number as it was written", async () => {
     const number = fc.stringMatching(/^-?(0|[1-9]\d{0,17})(\.\d{1,18})?([eE][+-]?\d{1,3})?$/);
-    fc.assert(fc.property(number, (written) => assert.equal(canonical(decode(written)), written)));
+    await fc.assert(fc.property(number, (written) => assert.equal(canonical(decode(written)), written)));
   });
 
   it("keeps the order of names, and names that occur twice", () => {

@@ -1,7 +1,7 @@
 // @needs nothing @gate
 
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { root, segment } from "../../../src/core/address";
 import { Copy, MarkBudget } from "../../../src/features/changes/copy";
 import { ABSENT } from "../../../src/features/changes/packed/packed-table";
@@ -23,7 +23,7 @@ const createOrigin = (budget: number) => ({
 });
 
 describe("a copy", () => {
-  it("returns the first state of each path", () => {
+  it("returns the first state of each path", async () => {
     const name = fc
       .oneof(fc.constantFrom("a", "b", "é", "\u0161"), fc.string({ unit: "binary" }), fc.uint8Array())
       .map(segment);
@@ -34,7 +34,7 @@ describe("a copy", () => {
       expiresAt: optional(fc.option(fc.maxSafeInteger())),
       schema: optional(fc.constantFrom("one", "two")),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.array(name, { minLength: 1, maxLength: 3 }), state)), (items) => {
         const copy = new Copy();
         for (const [path, own] of items) copy.add(path, own, new MarkBudget());
@@ -55,7 +55,7 @@ describe("a copy", () => {
 });
 
 describe("packed records", () => {
-  it("keep their facts, and share a fingerprint exactly if they are equal, within any budget", () => {
+  it("keep their facts, and share a fingerprint exactly if they are equal, within any budget", async () => {
     const content = fc.record({
       offset: fc.oneof(fc.bigInt(0n, 2n ** 32n), fc.bigInt(0n, 2n ** 63n - 1n)),
       timestamp: optional(fc.maxSafeNat()),
@@ -66,7 +66,7 @@ describe("packed records", () => {
         { maxLength: 2 },
       ),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(content, { maxLength: 20, size: "max" }),
         fc.constantFrom(0, 500, 1e9),
@@ -94,12 +94,12 @@ describe("packed records", () => {
     );
   });
 
-  it("have the duplicates of plain ones", () => {
+  it("have the duplicates of plain ones", async () => {
     const pair = fc.tuple(
       fc.constantFrom(undefined, "a", "b"),
       fc.constantFrom(null, "", "on", "off", "idle", "order 1"),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(pair), (pairs) => {
         const origin = createOrigin(1e9);
         const toBytes = (part?: string | null) => (typeof part === "string" ? Buffer.from(part) : null);

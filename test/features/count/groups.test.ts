@@ -1,7 +1,7 @@
 // @needs nothing @gate
 
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Decimal, type Decoded } from "../../../src/core/values/decoded";
 import { identifyGroup } from "../../../src/features/count/group-key";
 import { Groups } from "../../../src/features/count/groups";
@@ -31,29 +31,23 @@ describe("groups", () => {
         .map(([n, end]) => "x".repeat(n) + end),
     );
     const rows = fc.array(fc.tuple(value, fc.constantFrom<Decoded>("a", "1", 1)), { maxLength: 300, size: "max" });
-    const property = fc.asyncProperty(
-      rows,
-      fc.boolean(),
-      fc.nat(3),
-      fc.nat(40),
-      async (all, hasMeasure, min, limit) => {
-        const groups = new Groups(hasMeasure);
-        const expected = new Map<string, { values: readonly Decoded[]; count: number }>();
-        for (const values of all) {
-          groups.add(values);
-          const key = JSON.stringify(values.map((one) => [typeof one, `${one}`]));
-          expected.set(key, { values, count: (expected.get(key)?.count ?? 0) + 1 });
-        }
-        const matching = [...expected.values()].filter(({ count }) => count >= min).sort((a, b) => b.count - a.count);
-        assert.deepEqual(await groups.list(min, limit, NEVER), {
-          groups: matching.slice(0, limit),
-          matching: matching.length,
-          total: all.length,
-          distinct: expected.size,
-          gaps: [],
-        });
-      },
-    );
+    const property = fc.property(rows, fc.boolean(), fc.nat(3), fc.nat(40), async (all, hasMeasure, min, limit) => {
+      const groups = new Groups(hasMeasure);
+      const expected = new Map<string, { values: readonly Decoded[]; count: number }>();
+      for (const values of all) {
+        groups.add(values);
+        const key = JSON.stringify(values.map((one) => [typeof one, `${one}`]));
+        expected.set(key, { values, count: (expected.get(key)?.count ?? 0) + 1 });
+      }
+      const matching = [...expected.values()].filter(({ count }) => count >= min).sort((a, b) => b.count - a.count);
+      assert.deepEqual(await groups.list(min, limit, NEVER), {
+        groups: matching.slice(0, limit),
+        matching: matching.length,
+        total: all.length,
+        distinct: expected.size,
+        gaps: [],
+      });
+    });
     await fc.assert(property, { seed: 36, numRuns: 150 });
   });
 
@@ -146,7 +140,7 @@ describe("the measure of a group", () => {
     );
     const write = (units: bigint, scale: number) =>
       `${units < 0n ? "-" : ""}${`${units < 0n ? -units : units}`.padStart(scale + 1, "0").replace(new RegExp(`(\\d{${scale}})$`), scale ? ".$1" : "")}`;
-    const property = fc.asyncProperty(fc.array(decimal, { minLength: 1, maxLength: 30 }), async (all) => {
+    const property = fc.property(fc.array(decimal, { minLength: 1, maxLength: 30 }), async (all) => {
       const scale = Math.max(...all.map(([, own]) => own));
       const scaled = all.map(([units, own]) => ({ at: units * 10n ** BigInt(scale - own), text: write(units, own) }));
       const sum = scaled.reduce((total, { at }) => total + at, 0n);
@@ -182,19 +176,14 @@ describe("very many groups", () => {
     const time = fc.nat().map((seconds) => new Date(seconds * 1_000).toISOString());
     const lists = [number, time].map((value) => fc.array(fc.tuple(fc.nat(8), value), { maxLength: 25, size: "max" }));
     await fc.assert(
-      fc.asyncProperty(
-        fc.oneof(...lists),
-        fc.integer({ min: 1, max: 2 }),
-        fc.nat(12),
-        async (items, minCount, limit) => {
-          const [plain, packed] = [new Groups(true), new Groups(true, undefined, 1)];
-          for (const groups of [plain, packed])
-            for (const [key, value] of items) groups.measure(groups.add([key]), value);
-          const groups: unknown[] = [];
-          const list = await packed.stream(minCount, limit, async (some) => void groups.push(...some), NEVER);
-          assert.deepEqual({ ...list, groups }, await plain.list(minCount, limit, NEVER));
-        },
-      ),
+      fc.property(fc.oneof(...lists), fc.integer({ min: 1, max: 2 }), fc.nat(12), async (items, minCount, limit) => {
+        const [plain, packed] = [new Groups(true), new Groups(true, undefined, 1)];
+        for (const groups of [plain, packed])
+          for (const [key, value] of items) groups.measure(groups.add([key]), value);
+        const groups: unknown[] = [];
+        const list = await packed.stream(minCount, limit, async (some) => void groups.push(...some), NEVER);
+        assert.deepEqual({ ...list, groups }, await plain.list(minCount, limit, NEVER));
+      }),
     );
   });
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Balance, Finding, MissingHealth, Requirement } from "../../../src/core/contract/health";
 import { english, render, verbatim } from "../../../src/core/text";
 import { judgeHealth } from "../../../src/features/health/judge";
@@ -133,7 +133,7 @@ describe("the verdict on a cluster", () => {
         ids.filter((id) => !works(requirements, [id])),
       );
     };
-    await fc.assert(fc.asyncProperty(fc.array(anyRequirement, { minLength: 1, maxLength: 4 }), agrees), {
+    await fc.assert(fc.property(fc.array(anyRequirement, { minLength: 1, maxLength: 4 }), agrees), {
       numRuns: 500,
     });
   });
@@ -168,7 +168,7 @@ describe("the verdict on a cluster", () => {
       if (!works([])) return;
       assert.equal(health.tolerates, Math.min(...sets.filter((set) => !works(set)).map((set) => set.length)) - 1);
     };
-    await fc.assert(fc.asyncProperty(fc.array(anyRequirement, { minLength: 1, maxLength: 3 }), anyHosts, agrees), {
+    await fc.assert(fc.property(fc.array(anyRequirement, { minLength: 1, maxLength: 3 }), anyHosts, agrees), {
       numRuns: 500,
     });
   });

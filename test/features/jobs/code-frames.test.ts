@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { findCodeFrames, findLibraryFrames, matchFiles } from "../../../src/features/jobs/code-frames";
 
 const FRAMES: readonly (readonly [line: string, place?: string])[] = [
@@ -31,7 +31,7 @@ describe("the frames of a traceback", () => {
     );
   });
 
-  it("are ascending ranges that contain their line, in any text", () => {
+  it("are ascending ranges that contain their line, in any text", async () => {
     const piece = fc.oneof(fc.string(), fc.constant("\n"), fc.constantFrom(...FRAMES.map(([line]) => line)));
     const property = fc.property(fc.array(piece), (pieces) => {
       const trace = pieces.join("");
@@ -39,7 +39,7 @@ describe("the frames of a traceback", () => {
         ({ from, to, line }, at, all) => from >= (all[at - 1]?.to ?? 0) && trace.slice(from, to).includes(`${line}`),
       );
     });
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
   });
 
   const fold = (...lines: string[]) =>

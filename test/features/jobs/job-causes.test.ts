@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { countCauses } from "../../../src/features/jobs/job-causes";
 
 const listLabels = (errors: readonly string[]) =>
@@ -66,8 +66,8 @@ describe("the causes of failed jobs", () => {
     assert.deepEqual(listLabels(errors), errors);
   });
 
-  it("quote an error unchanged if all jobs have it", () => {
-    fc.assert(
+  it("quote an error unchanged if all jobs have it", async () => {
+    await fc.assert(
       fc.property(fc.string({ maxLength: 200 }), (rest) => {
         const error = `Error: ${rest}`.trim();
         assert.deepEqual(listLabels([error, error]), [error]);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { GroupPhase, GroupSample, PartitionSample } from "../../../src/core/contract/lag";
 import { english, render, verbatim } from "../../../src/core/text";
 import { hotIndexes } from "../../../src/features/lag/group-summary";
@@ -53,7 +53,7 @@ async function* snapshots({ base, steps, phases, members, type }: History): Asyn
 
 const checkAll = (check: (snapshot: LagSnapshot) => void) =>
   fc.assert(
-    fc.asyncProperty(history, async (given) => {
+    fc.property(history, async (given) => {
       for await (const snapshot of snapshots(given)) check(snapshot);
     }),
     { numRuns: 150 },
@@ -145,7 +145,7 @@ const steady = fc.record({
 describe("a pace that leaves no doubt", () => {
   it("is judged within 15 s, and the verdict stays", () =>
     fc.assert(
-      fc.asyncProperty(steady, async ({ slow, times, commitsEvery, phase, late, grows }) => {
+      fc.property(steady, async ({ slow, times, commitsEvery, phase, late, grows }) => {
         const [written, read] = grows ? [slow * times, slow] : [slow, slow * times];
         const scenario = new Scenario();
         let elapsed = 0;
@@ -166,8 +166,8 @@ describe("a pace that leaves no doubt", () => {
 });
 
 describe("the slots of a history", () => {
-  it("keep the newest sample, and the others no nearer than the spacing", () => {
-    fc.assert(
+  it("keep the newest sample, and the others no nearer than the spacing", async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 8, max: 40 }),
         fc.array(fc.integer({ min: 1, max: 60_000 }), { minLength: 1, maxLength: 200 }),
@@ -190,8 +190,8 @@ describe("the slots of a history", () => {
 });
 
 describe("hotIndexes", () => {
-  it("marks at most half of the values as hot, and none below the minimum", () => {
-    fc.assert(
+  it("marks at most half of the values as hot, and none below the minimum", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.oneof(fc.nat(10_000), fc.constant(Number.NaN)), { maxLength: 60 }), (values) => {
         const hot = hotIndexes(Float64Array.from(values), 100);
         const known = values.filter((value) => !Number.isNaN(value));

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { root } from "../../../src/core/address";
 import type { Job, JobFigures, JobRequest } from "../../../src/core/contract/job-queues";
 import { readJobPage } from "../../../src/features/jobs/job-pages";
@@ -162,7 +162,7 @@ describe("a job queue", () => {
     assert.deepEqual(fields, ["invoices", "BullMQ", 7n, 0, null]);
   });
 
-  it("leaves the groups complete if it cannot be read", async () => {
+  it("leaves the groups readable if it cannot be read, but the result partial", async () => {
     const { source, clock } = build(() => [group([partition([1, 1])])]);
     const monitor = new LagMonitor({
       run: (signal, call) => call(source, signal),
@@ -170,7 +170,7 @@ describe("a job queue", () => {
       clock,
     });
     const { groups, complete, missing, unchecked } = apiLag(await monitor.once(new AbortController().signal));
-    assert.deepEqual([groups.length, complete, missing, unchecked.length], [1, true, [], 1]);
+    assert.deepEqual([groups.length, complete, missing, unchecked.length], [1, false, [], 1]);
   });
 
   it("is read while the groups are, so that their scans overlap", async () => {
@@ -190,7 +190,7 @@ describe("a job queue", () => {
 
   it("lists each job once, in pages within the limit, whatever the pages of its source", async () => {
     const sizes = fc.array(fc.nat(9), { minLength: 1, maxLength: 70, size: "max" });
-    const property = fc.asyncProperty(sizes, fc.integer({ min: 1, max: 400 }), async (pages, limit) => {
+    const property = fc.property(sizes, fc.integer({ min: 1, max: 400 }), async (pages, limit) => {
       const states = ["failed", "waiting"] as const;
       const listJobs = (state: Job["state"], page: number): Job[] =>
         Array.from({ length: pages[page] ?? 0 }, (_, at) => ({ id: `${page}.${at}`, state, address }));

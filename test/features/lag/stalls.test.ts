@@ -1,7 +1,7 @@
 // @needs nothing @gate
 
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { GroupSample, PartitionSample, Position, RecordTime } from "../../../src/core/contract/lag";
 import type { LagSnapshot, VerdictState } from "../../../src/features/lag/snapshot";
 import { NEVER, say } from "../../support/session";
@@ -240,7 +240,7 @@ describe("a consumer that takes its partitions in turns", () => {
 
   it("raises no alarm, whenever it switches and however often it is read", () =>
     fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.integer({ min: 20, max: 6_000 }), { minLength: 1, maxLength: 5 }),
         fc.constantFrom(0, 0, 1, 4),
         fc.constantFrom(1, 50, 100),

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Entry } from "../../../src/core/contract/locks";
 import { binary } from "../../../src/features/locks/convention";
 import { CONVENTIONS, entriesFor, identifyLock } from "../../../src/features/locks/conventions";
@@ -177,8 +177,8 @@ describe("whatever the bytes", () => {
     fencing: fc.option(fc.constantFrom("key:t:{name}", "token"), { nil: undefined }),
   });
 
-  it("nothing throws, and a holder is one line that is safe to show", () => {
-    fc.assert(
+  it("nothing throws, and a holder is one line that is safe to show", async () => {
+    await fc.assert(
       fc.property(anyBytes, fc.array(entry, { maxLength: 4 }), fc.option(own), (name, entries, mine) => {
         const text = binary(name);
         identifyLock(text);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { masterStatus } from "../../../src/features/locks/observe";
 import { countVotes, type Vote } from "../../../src/features/locks/rules";
 import { clockDifference } from "../../../src/features/locks/snapshot";
@@ -49,8 +49,8 @@ describe("a quorum", () => {
   const votes = fc.array(vote, { minLength: 1, maxLength: 9 });
   const certain = (state: string) => state !== "unknown";
 
-  it("never becomes certain because a master fell silent", () => {
-    fc.assert(
+  it("never becomes certain because a master fell silent", async () => {
+    await fc.assert(
       fc.property(votes, fc.nat(8), (all, index) => {
         const before = countVotes(all, 0);
         const after = countVotes(all.with(index % all.length, away), 0);
@@ -61,8 +61,8 @@ describe("a quorum", () => {
     );
   });
 
-  it("never says that nobody has it where the silent masters could tell otherwise, nor that somebody has", () => {
-    fc.assert(
+  it("never says that nobody has it where the silent masters could tell otherwise, nor that somebody has", async () => {
+    await fc.assert(
       fc.property(
         votes,
         fc.array(fc.constantFrom(none, held("a"), held("b"), held("z")), { minLength: 9, maxLength: 9 }),
@@ -82,8 +82,8 @@ describe("a quorum", () => {
     );
   });
 
-  it("is split only with two values, and whole only with one on every master", () => {
-    fc.assert(
+  it("is split only with two values, and whole only with one on every master", async () => {
+    await fc.assert(
       fc.property(votes, (all) => {
         const { state, have, need, of } = countVotes(all, 0);
         const tokens = new Set(all.flatMap((one) => (one.is === "held" ? [one.token] : [])));
@@ -96,8 +96,8 @@ describe("a quorum", () => {
     );
   });
 
-  it("does not depend on the order of the masters", () => {
-    fc.assert(
+  it("does not depend on the order of the masters", async () => {
+    await fc.assert(
       fc.property(votes, fc.nat(8), (all, by) => {
         const turned = [...all.slice(by % all.length), ...all.slice(0, by % all.length)];
         assert.equal(count(turned), count(all));

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { inEnglish } from "../../../src/core/text";
 import { isInfrastructure, nameCommand, parseInvocation } from "../../../src/features/programs/command-line";
 import { describeCopies } from "../../../src/features/programs/words";
@@ -68,11 +68,11 @@ describe("the name of a process", () => {
   it("is the executable alone if the process has replaced its command line with a title", () =>
     assert.equal(nameCommand(toLine("worker: s3cret", "/usr/bin/python3")).command, "python3"));
 
-  it("never has an argument that follows the script, or the value of an option", () => {
+  it("never has an argument that follows the script, or the value of an option", async () => {
     const start = fc.constantFrom("node worker.js", "python -m app", "python app.py", "java -jar a.jar", "java a.Main");
     const secret = fc.stringMatching(/^[A-Za-z][\w./=-]{0,12}$/).map((word) => `Zq9${word}`);
     const ending = fc.constantFrom("", ".js", ".py", ".jar");
-    fc.assert(
+    await fc.assert(
       fc.property(start, secret, ending, (command, word, suffix) => {
         const [executable, ...rest] = command.split(" ");
         const line = [executable, `--key=${word}${suffix}`, ...rest, `${word}${suffix}`, "-m", word].join(" ");
@@ -81,13 +81,13 @@ describe("the name of a process", () => {
     );
   });
 
-  it("never has the value of a program's option, wherever the entry point is named", () => {
+  it("never has the value of a program's option, wherever the entry point is named", async () => {
     const start = fc.constantFrom("java @a", "java -ea @a @b", "java --module=a/a.Main", "python -ma", "node -");
     const option = fc.constantFrom("--password", "-pw", "-P", "--db.secret");
     const secret = fc.constantFrom("Zq9", "a.Zq9", "Zq9.java", "Zq9.py", "Zq9.js", "/bin/Zq9");
-    fc.assert(
-      fc.property(start, option, secret, (...words) =>
-        assert.doesNotMatch(nameCommand(toLine(words.join(" "))).command, /Zq9/),
+    await fc.assert(
+      fc.property(start, option, secret, (first, second, third) =>
+        assert.doesNotMatch(nameCommand(toLine([first, second, third].join(" "))).command, /Zq9/),
       ),
     );
   });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { SearchQuery } from "../../../src/core/contract/search";
 import { isFailure } from "../../../src/core/failure";
 import { compareNumbers } from "../../../src/core/values/compare-numbers";
@@ -71,7 +71,7 @@ describe("typed conditions", () => {
       );
   });
 
-  it("compile or refuse any call, without another error", () => {
+  it("compile or refuse any call, without another error", async () => {
     const names = fc.constantFrom("ObjectId", "ISODate", "new Date", "UUID", "Long", "Double", "Timestamp", "BinData");
     const parts = fc.array(fc.constantFrom(..."\"'(){},: -ti4", "2027-05-06", "9".repeat(13), "ab".repeat(12)));
     const check = (name: string, inner: readonly string[]) => {
@@ -81,14 +81,14 @@ describe("typed conditions", () => {
         assert.ok(isFailure(error));
       }
     };
-    fc.assert(fc.property(names, parts, check));
+    await fc.assert(fc.property(names, parts, check));
   });
 
-  it("order text as its UTF-8", () => {
+  it("order text as its UTF-8", async () => {
     const texts = fc.string({ unit: fc.constantFrom(..."\0aé\ue000\uffff😀😁𠮷"), maxLength: 3 });
     const check = (one: string, other: string) =>
       Math.sign(compareCodePoints(one, other)) === Buffer.from(one).compare(Buffer.from(other));
-    fc.assert(fc.property(texts, texts, check));
+    await fc.assert(fc.property(texts, texts, check));
   });
 
   it("read PHP's lists and scalars like those of JSON", async () => {
@@ -190,7 +190,7 @@ describe("typed conditions", () => {
       ..."time fare legs [ ] * . : “ \" ' \\ = ＞ ( ) not and 1 , 2027-05-06".split(" "),
       " ",
     );
-    const property = fc.asyncProperty(fc.string({ unit: piece, maxLength: 7 }), async (expression) => {
+    const property = fc.property(fc.string({ unit: piece, maxLength: 7 }), async (expression) => {
       try {
         await compileFilter({ expression }).matches(TRIP);
       } catch (error) {
@@ -200,12 +200,12 @@ describe("typed conditions", () => {
     await fc.assert(property, { seed: 1, numRuns: 1_000 });
   });
 
-  it("compare decimals by all digits", () => {
+  it("compare decimals by all digits", async () => {
     const property = fc.property(fc.bigInt(), fc.bigInt(-1n, 1n), fc.nat(400), (number, more, scale) => {
       const order = compareNumbers(`${number + more}e-${scale}`, `${number}0.0e-${scale + 1}`);
       assert.ok(Math.sign(order) === Number(more));
     });
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
   });
 });
 

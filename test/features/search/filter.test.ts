@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { inspect } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { encodeUtf8 } from "../../../src/core/bytes";
 import type { SearchQuery } from "../../../src/core/contract/search";
 import { layOutJson } from "../../../src/core/json/json-layout";
@@ -105,7 +105,7 @@ describe("the conditions of a search", () => {
       maxKeys: 4,
     });
     const places = fc.tuple(fc.nat(), fc.integer({ min: 1, max: 12 }));
-    const property = fc.asyncProperty(documents, places, fc.boolean(), async (document, [from, length], matchCase) => {
+    const property = fc.property(documents, places, fc.boolean(), async (document, [from, length], matchCase) => {
       const bytes = encodeUtf8(JSON.stringify(document));
       const shown = [...Buffer.from(layOutJson(bytes, "")).toString()];
       const start = from % shown.length;

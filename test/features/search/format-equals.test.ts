@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { classifyInput } from "../../../src/core/expression/classify-input";
 import { Decimal, type Decoded, Tagged } from "../../../src/core/values/decoded";
 import { parseField, readOneValue } from "../../../src/features/search/fields";
@@ -34,7 +34,7 @@ async function assertSelects(field: string, own: string, other: string): Promise
 describe("the condition for a value", () => {
   it("matches any text, and not a longer one", () =>
     fc.assert(
-      fc.asyncProperty(names, texts, fc.constantFrom("", "'", "`", '"'), (name, inner, quote) => {
+      fc.property(names, texts, fc.constantFrom("", "'", "`", '"'), (name, inner, quote) => {
         const toJson = (end: string) => JSON.stringify({ [name]: `${quote}${inner}${quote}${end}` });
         return assertSelects(name, toJson(""), toJson("q"));
       }),
@@ -43,15 +43,13 @@ describe("the condition for a value", () => {
 
   it("tells a 64-bit integer from its neighbor", () =>
     fc.assert(
-      fc.asyncProperty(fc.bigInt(-(2n ** 63n), 2n ** 64n), (id) =>
-        assertSelects("id", `{"id":${id}}`, `{"id":${id + 1n}}`),
-      ),
+      fc.property(fc.bigInt(-(2n ** 63n), 2n ** 64n), (id) => assertSelects("id", `{"id":${id}}`, `{"id":${id + 1n}}`)),
     ));
 
   it("matches any JSON value, also through a list", async () => {
     await assertSelects("items.sku", '{"items":[{"sku":"A"},{"sku":"B"}]}', '{"items":[{"sku":"A"}]}');
     await fc.assert(
-      fc.asyncProperty(fc.json({ maxDepth: 2 }), (json) => assertSelects("a", `{"a":${json}}`, '{"a":"another"}')),
+      fc.property(fc.json({ maxDepth: 2 }), (json) => assertSelects("a", `{"a":${json}}`, '{"a":"another"}')),
     );
   });
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { inspect } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isReadable } from "../../../src/core/bytes";
 import type { SearchQuery } from "../../../src/core/contract/search";
 import { compileFilter } from "../../../src/features/search/filter";
@@ -152,7 +152,7 @@ describe("a search for what is stored in another form", () => {
   it("finds text at any position in Base64, in any case", async () => {
     const letters = fc.string({ unit: fc.constantFrom(..."abXY019-?> é"), minLength: 6, maxLength: 80 });
     await fc.assert(
-      fc.asyncProperty(fc.string(), letters, fc.string(), fc.boolean(), async (before, text, after, isUrl) => {
+      fc.property(fc.string(), letters, fc.string(), fc.boolean(), async (before, text, after, isUrl) => {
         fc.pre(text.trim().length >= 6);
         const body = Buffer.from(before + text + after).toString(isUrl ? "base64url" : "base64");
         assert.equal(await match({ text: text.toUpperCase() }, { value: `{"body":"${body}"}` }), "base64");
@@ -175,11 +175,11 @@ describe("a search for what is stored in another form", () => {
     ]);
   });
 
-  it("skips to the first occurrence of any pattern", () => {
+  it("skips to the first occurrence of any pattern", async () => {
     const text = (minLength: number, maxLength: number) =>
       fc.string({ unit: fc.constantFrom("a", "b"), minLength, maxLength });
     const patterns = fc.oneof(...[1, 6].map((min) => fc.array(text(min, 9), { minLength: 1, maxLength: 4 })));
-    fc.assert(
+    await fc.assert(
       fc.property(patterns, text(40, 200), fc.nat(40), (wanted, content, from) => {
         const positions = wanted.map((one) => content.indexOf(one, from)).filter((at) => at >= 0);
         const next = compilePatterns(wanted.map((one) => toPattern([one])));
@@ -189,7 +189,7 @@ describe("a search for what is stored in another form", () => {
     );
   });
 
-  it("finds every occurrence in long input, also across the windows of the vector filter", () => {
+  it("finds every occurrence in long input, also across the windows of the vector filter", async () => {
     assert.ok(
       compileVectorFinder([], () => false),
       "The filter in WebAssembly is not available",
@@ -206,6 +206,6 @@ describe("a search for what is stored in another form", () => {
         assert.equal(next?.(content, from), expected);
       }
     });
-    fc.assert(property, { seed: 1, numRuns: 100 });
+    await fc.assert(property, { seed: 1, numRuns: 100 });
   });
 });

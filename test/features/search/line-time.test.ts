@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { WrittenTime } from "../../../src/core/input/time";
 import { readLineTime, readRowTime } from "../../../src/features/search/line-time";
 
@@ -60,8 +60,10 @@ describe("the time of a log line", () => {
       assert.equal(read(line), undefined, line);
   });
 
-  it("equals what Date wrote, whatever follows", () => {
+  it("equals what Date wrote, whatever follows", async () => {
     const date = fc.date({ min: new Date(0), max: new Date(4e12), noInvalidDate: true });
-    fc.assert(fc.property(date, fc.string(), (at, rest) => read(`${at.toISOString()} ${rest}`) === at.toISOString()));
+    await fc.assert(
+      fc.property(date, fc.string(), (at, rest) => read(`${at.toISOString()} ${rest}`) === at.toISOString()),
+    );
   });
 });

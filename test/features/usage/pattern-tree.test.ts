@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { encodeUtf8 } from "../../../src/core/bytes";
 import { matcher } from "../../../src/core/names/matcher";
 import { OTHER_PATTERNS, PatternTree } from "../../../src/features/usage/pattern-tree";
 import { toSum } from "../../../src/features/usage/usage-sum";
+import { sample } from "../../support/sample";
 
 const UUID = "6f1c0d5e-8a52-4c0b-9d37-2b7e41a9c3f0";
 const MD5 = "d41d8cd98f00b204e9800998ecf8427e";
@@ -57,7 +58,7 @@ describe("the patterns of keys", () => {
       ...["user:l:follows:ada", "task-7"],
     ];
     const expected = { "user:*:cart": 501, "user:*:profile": 501, "user:*:follows:*": 102, "*": 501, "task-*": 1 };
-    const orders = fc.sample(fc.shuffledSubarray(names, { minLength: names.length }), 2);
+    const orders = sample(fc.shuffledSubarray(names, { minLength: names.length }), 2);
     for (const order of [names, names.toReversed(), ...orders]) assert.deepEqual(countPatterns(order), expected);
   });
 
@@ -75,9 +76,9 @@ describe("the patterns of keys", () => {
     });
   });
 
-  it("count each key once, and match it as a filter", () => {
+  it("count each key once, and match it as a filter", async () => {
     const name = fc.string({ unit: fc.constantFrom(..."::ab7Z-_.*=@…{", "user", UUID, MD5), minLength: 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(name), fc.constantFrom(":", "::", "*", ""), (names, delimiter) => {
         const counts = countPatterns(names, delimiter);
         assert.equal(addUp(counts), names.length);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { encodeUtf8 } from "../../../src/core/bytes";
 import type { UsageEntry } from "../../../src/core/contract/usage";
 import { type Selection, select } from "../../../src/features/usage/select";
@@ -62,7 +62,7 @@ describe("what was measured", () => {
   it("has the same first entries as a whole sort", async () => {
     const sizes = fc.array(fc.nat(50), { maxLength: 200 });
     await fc.assert(
-      fc.asyncProperty(sizes, fc.integer({ min: 1, max: 20 }), fc.boolean(), async (all, limit, descending) => {
+      fc.property(sizes, fc.integer({ min: 1, max: 20 }), fc.boolean(), async (all, limit, descending) => {
         const random = new UsageTable(":");
         for (const [at, bytes] of all.entries()) random.add({ name: encodeUtf8(`${at}`), bytes });
         const { indexes } = await select(random, { ...everything, limit, descending }, NEVER);

@@ -1,10 +1,10 @@
 import { hash } from "node:crypto";
-import fc from "fast-check";
 import { BSON, type Db, MongoClient, MongoServerError } from "mongodb";
 import { mongodb } from "../../../dev/servers/neighbours/mongodb";
 import { startOwn } from "../../../dev/servers/neighbours/neighbour";
 import { CutProxy } from "../../support/cut-proxy";
 import type { Random } from "../../support/random";
+import { sample } from "../../support/sample";
 import { anyDocument } from "../../systems/mongodb/transfer/documents";
 import { BUSY, type Elements, QUIET } from "../snapshot";
 import type { World } from "../world";
@@ -101,7 +101,7 @@ const makeId = (random: Random, at: number): Stored["_id"] =>
   ]);
 
 const makeDocuments = (random: Random, count: number, toId: (index: number) => Stored["_id"]): Stored[] =>
-  fc.sample(anyDocument, { seed: random.seed(), numRuns: count }).map((fields, at) => ({
+  sample(anyDocument, { seed: random.seed(), numRuns: count }).map((fields, at) => ({
     _id: toId(at),
     ...fields,
     ...(random.chance(0.3) && { padding: "x".repeat(random.spread(30_000)) }),

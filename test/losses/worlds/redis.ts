@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Redis } from "ioredis";
 import { CutProxy } from "../../support/cut-proxy";
 import type { Random } from "../../support/random";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Address, child, formatAddress, root, splitUri } from "../../../src/core/address";
 import type { ItemPage, ItemSource, ItemState } from "../../../src/core/contract/changes";
 import type { Session, System } from "../../../src/core/contract/system";
@@ -109,7 +109,7 @@ describe("the changes since a mark", () => {
     const toValues = (given: Record<string, [string, number]>) =>
       Object.fromEntries(Object.entries(given).map(([path, [last, size]]) => [path, last.padStart(size, "-")]));
     const bytes = fc.constantFrom(0, 30_000, 2 ** 26);
-    const property = fc.asyncProperty(state.map(toValues), state.map(toValues), bytes, async (before, after, kept) => {
+    const property = fc.property(state.map(toValues), state.map(toValues), bytes, async (before, after, kept) => {
       const store = new Store().set(before);
       const mark = await markWithin(store, new MarkBudget(100, kept));
       store.items.clear();

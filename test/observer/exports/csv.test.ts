@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { csv } from "../../../src/observer/exports/csv";
 
 describe("CSV", () => {
@@ -31,7 +31,7 @@ describe("CSV", () => {
     assert.equal(guarded, 7);
   });
 
-  it("leaves none wherever a spreadsheet divides, quotes or not", () => {
+  it("leaves none wherever a spreadsheet divides, quotes or not", async () => {
     const lines = [["a;=1+1", "b\t@x", "c;d", "1;-2", "-5", `a;"=cmd|'/C calc'!A0;b`]];
     assert.equal(csv({ header: [], lines }).text, `\r\na;'=1+1,b\t'@x,c;d,1;'-2,-5,"a;'""=cmd|'/C calc'!A0;b"\r\n`);
     // One that divides at `;` reads `-1,5+cmd|…` as a formula, where a comma stands in decimals.
@@ -39,7 +39,7 @@ describe("CSV", () => {
     const piece = fc.constantFrom("=", "+", "-", "@", ";", "\t", ",", '"', "\r\n", "\n", "a", "1", " ", "＝", "'");
     const name = fc.array(piece, { maxLength: 8 }).map((pieces) => pieces.join(""));
     const table = fc.array(fc.array(name, { minLength: 2, maxLength: 3 }), { minLength: 1, maxLength: 3 });
-    fc.assert(
+    await fc.assert(
       fc.property(table, fc.constantFrom(",", ";", "\t", ",;\t"), (lines, dividers) => {
         const { text } = csv({ header: ["one", "two"], lines });
         for (const cell of cellsOf(text, dividers).flat())
@@ -49,10 +49,10 @@ describe("CSV", () => {
     );
   });
 
-  it("gives programs every field back, but for the marks", () => {
+  it("gives programs every field back, but for the marks", async () => {
     const piece = fc.constantFrom("=", "-", ";", "\t", ",", '"', "\r\n", "a", "1", " ");
     const field = fc.array(piece, { minLength: 1, maxLength: 8 }).map((pieces) => pieces.join(""));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(field, field), { minLength: 1 }), (lines) => {
         const { text, guarded } = csv({ header: ["one", "two"], lines });
         const read = cellsOf(text, ",").slice(1);

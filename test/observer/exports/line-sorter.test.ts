@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { LineSorter } from "../../../src/observer/exports/line-sorter";
 import { compareKeys, type SortKey, sortKeys } from "../../../src/tables/sort-key";
 
@@ -29,7 +29,7 @@ describe("sorting the lines of an export", () => {
   it("gives the order of a stable sort in memory, and removes its file", async () => {
     const files = new Set<number>();
     await fc.assert(
-      fc.asyncProperty(rows, fc.boolean(), fc.constantFrom(1, 150_000, 1e9), async (all, descending, runSize) => {
+      fc.property(rows, fc.boolean(), fc.constantFrom(1, 150_000, 1e9), async (all, descending, runSize) => {
         const lines = all.map(([value, length], at) => ({ key: toKey(value), text: `${at}é${"x".repeat(length)}\n` }));
         const sorter = new LineSorter<SortKey>(
           (one, other) => compareKeys(one, other, descending),

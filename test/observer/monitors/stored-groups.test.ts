@@ -11,7 +11,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { root } from "../../../src/core/address";
 import type { GroupMemory } from "../../../src/features/lag/past/memory";
 import { StoredGroups } from "../../../src/observer/monitors/stored-groups";
@@ -143,7 +143,7 @@ describe("the stored history of consumer groups", () => {
     const values = [...readFileSync(path, "utf8").matchAll(/(?<=[:,[])(?:"[^"]*"|\d+|null)(?=[,\]}])/g)];
     const wrong = fc.constantFrom("true", "{}", "[]", "1e999", "-0.5");
     await fc.assert(
-      fc.asyncProperty(fc.constantFrom(...values), wrong, async ({ 0: old, index, input }, value) => {
+      fc.property(fc.constantFrom(...values), wrong, async ({ 0: old, index, input }, value) => {
         const damaged = input.slice(0, index) + value + input.slice(index + old.length, -1);
         writeFileSync(path, `${damaged},${JSON.stringify(group("b"))}]`);
         assert.deepEqual(await loadIds(), ["b"]);

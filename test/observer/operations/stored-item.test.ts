@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { DocumentPart } from "../../../src/core/contract/document";
 import { jsonValue } from "../../../src/core/values/plain-value";
 import { VALUE_FORMATS } from "../../../src/observer/changes/value-formats";
@@ -64,7 +64,8 @@ describe("an item that is exported as it is stored", () => {
       "_schemas",
     );
     await fc.assert(
-      fc.asyncProperty(name, value, key, async (...parts) => {
+      fc.property(name, value, key, async (a, b, c) => {
+        const parts = [a, b, c] as const;
         const plain = exportStoredItem(toPart(...parts), decoder);
         if (plain)
           assert.equal(

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { inEnglish } from "../../../src/core/text";
 import { listProgramEvents } from "../../../src/features/programs/words";
 import { RunLog } from "../../../src/observer/programs/run-log";
@@ -151,7 +151,7 @@ describe("the runs of a window", () => {
     assert.deepEqual(open().listStopped(), []);
   });
 
-  it("survive any stored value and any message", () => {
+  it("survive any stored value and any message", async () => {
     const kinds = fc.constantFrom("stopped", "continued", "process", "stackTrace", "restart", "next");
     const message = fc.record({
       type: fc.constantFrom("event", "request", "response"),
@@ -160,7 +160,7 @@ describe("the runs of a window", () => {
       body: fc.oneof(fc.jsonValue(), fc.record({ stackFrames: fc.jsonValue(), threadId: fc.jsonValue() })),
     });
     const run = fc.record({ kind: fc.constant("debugger"), from: fc.nat(), to: fc.nat(), pauses: fc.jsonValue() });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(fc.jsonValue(), fc.array(run)), fc.array(message), (value, messages) => {
         stored = value;
         log = open();

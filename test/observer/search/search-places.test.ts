@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { root } from "../../../src/core/address";
 import type { Gap } from "../../../src/core/contract/coverage";
 import { coverageOf, gap, IN_PROGRESS, isComplete, searchStatus } from "../../../src/core/coverage";
@@ -53,7 +53,7 @@ describe("a search of several places", () => {
 
   it("reaches every hit once by its cursors, and ends with all that was skipped", async () => {
     const places = fc.array(fc.array(fc.constantFrom("hit", "pause", "skip")), { minLength: 1, maxLength: 4 });
-    const property = fc.asyncProperty(places, fc.integer({ min: 1, max: 5 }), async (events, limit) => {
+    const property = fc.property(places, fc.integer({ min: 1, max: 5 }), async (events, limit) => {
       const steps = events.map(placeOf);
       let page = await searchPlaces(steps, limit);
       const hits = [...page.hits];

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { root } from "../../../src/core/address";
 import { inSlices } from "../../../src/core/deadline";
 import { Failure } from "../../../src/core/failure";
@@ -84,9 +84,9 @@ function expectedReplicas(members: readonly Member[], factors: Record<string, nu
 }
 
 describe("Cassandra's health", () => {
-  it("hashes a key as the driver does", () => {
+  it("hashes a key as the driver does", async () => {
     const reference = new Murmur3Tokenizer();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ minLength: 1, maxLength: 50, size: "max" }), (key) => {
         assert.equal(reference.parse(`${murmur3(key)}`).compare(reference.hash(Buffer.from(key))), 0);
       }),
@@ -97,7 +97,7 @@ describe("Cassandra's health", () => {
     const location = fc.record({ datacenter: fc.constantFrom("east", "west"), rack: fc.constantFrom("1", "2", "3") });
     const factors = fc.record({ east: fc.nat(4), west: fc.nat(4), gone: fc.nat(1) });
     await fc.assert(
-      fc.asyncProperty(fc.array(location, { minLength: 1, maxLength: 8 }), factors, async (locations, wanted) => {
+      fc.property(fc.array(location, { minLength: 1, maxLength: 8 }), factors, async (locations, wanted) => {
         const members = ringOf(locations.length, (index) => locations[index] ?? {});
         const sets = (await layOut(members, [byDatacenter("k", wanted)])).groups[0]?.sets ?? [];
         for (const { nodes, example } of sets)
@@ -120,9 +120,9 @@ describe("Cassandra's health", () => {
     );
   });
 
-  it("reads transient replication, and no factor that is not a number", () => {
+  it("reads transient replication, and no factor that is not a number", async () => {
     assert.equal(parseReplication(keyspace("k", "NetworkTopologyStrategy", { east: "3/1", west: "2" }))?.factor, 5);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom("SimpleStrategy", "NetworkTopologyStrategy"), fc.string(), (strategy, value) => {
         const parsed = parseReplication(keyspace("k", strategy, { replication_factor: value }));
         assert.ok(parsed === undefined || (/\d/.test(value) && Number.isInteger(parsed.factor)));
@@ -136,7 +136,7 @@ describe("Cassandra's health", () => {
       fc.integer({ min: 1, max: 4 }),
     );
     await fc.assert(
-      fc.asyncProperty(scene, async ([others, factor]) => {
+      fc.property(scene, async ([others, factor]) => {
         const members = ringOf(others.length + 1);
         const truth = new Map(members.map(({ id }, index) => [id, others[index - 1] ?? true]));
         const sets = (await layOut(members, [simple("k", factor)])).groups[0]?.sets ?? [];

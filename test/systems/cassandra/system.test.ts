@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { createServer } from "node:net";
 import { setTimeout } from "node:timers/promises";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { numbers, pick } from "../../../dev/shop/catalogue";
 import { child, formatAddress, root } from "../../../src/core/address";
 import { withDeadline } from "../../../src/core/deadline";
@@ -118,7 +118,7 @@ describe("Cassandra", () => {
       assert.throws(atAll(statement), { code: "forbidden" }, statement);
   });
 
-  it("writes every key so that it can be read back", () => {
+  it("writes every key so that it can be read back", async () => {
     const column = (type: string) => ({ name: type, type: parseType(type), hasTimes: true });
     const text = fc
       .oneof(fc.string({ unit: "grapheme" }), fc.constantFrom("0xff", "\ufffd0xff"))
@@ -140,7 +140,7 @@ describe("Cassandra", () => {
       ),
       bytes: fc.uint8Array({ maxLength: 17 }).map((bytes) => Buffer.from(bytes)),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.oneof(text, other), { minLength: 1, maxLength: 4 }), (key) => {
         const columns = key.map(({ type }) => column(type));
         const values = key.map(({ bytes }) => bytes);
@@ -160,7 +160,7 @@ describe("Cassandra", () => {
     );
   });
 
-  it("shows bytes where a value is not of its type, however it is crafted", () => {
+  it("shows bytes where a value is not of its type, however it is crafted", async () => {
     const types = [
       "int",
       "list<int>",
@@ -172,7 +172,7 @@ describe("Cassandra", () => {
       "Own",
     ];
     const own = new Map([["Own", [["self", parseType("Own")] as const]]]);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...types), fc.uint8Array({ maxLength: 30 }), (type, bytes) => {
         decodeCell(bytes, parseType(type), own);
       }),

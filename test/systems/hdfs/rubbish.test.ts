@@ -1,6 +1,6 @@
 // @needs nothing @gate
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { askEverything } from "../../support/contract";
 import { Outcomes } from "../../support/outcomes";
 import { batch, type Fake, type Handler, listing, startFake } from "./fake";
@@ -95,7 +95,7 @@ describe("what listens where a NameNode should", () => {
     const outcomes = new Outcomes("never late");
     const { record } = outcomes;
     await fc.assert(
-      fc.asyncProperty(answers, async (all) => {
+      fc.property(answers, async (all) => {
         now = all;
         const opening = opened({ url: fake.url }, { timeout: 20_000 });
         await record(opening);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { root } from "../../../src/core/address";
 import { allowed, allowLooking } from "../../../src/systems/hdfs/allowed";
 import { startCall } from "../../../src/systems/hdfs/client/call";
@@ -68,14 +68,14 @@ describe("the system HDFS", () => {
 });
 
 describe("what may be asked of HDFS", () => {
-  it("is on a list of reads, by GET", () => {
+  it("is on a list of reads, by GET", async () => {
     const looking = [...(allowed[0]?.names ?? [])];
     assert.ok(looking.length > 0);
     for (const request of looking) assert.doesNotThrow(() => allowLooking(request));
     for (const method of ["PUT", "POST", "DELETE"])
       for (const request of looking)
         assert.throws(() => allowLooking(request.replace("GET", method)), { code: "forbidden" });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string(), (operation) => {
         fc.pre(!looking.includes(`GET ${operation}`));
         assert.throws(() => allowLooking(`GET ${operation}`), { code: "forbidden" });

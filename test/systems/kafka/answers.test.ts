@@ -1,7 +1,7 @@
 // @needs nothing @gate
 
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ALLOWED } from "../../../src/systems/kafka/allowed";
 import {
   type ApiName,
@@ -58,7 +58,7 @@ describe("what listens where a broker should", () => {
     const anyMetadata = answerOf("Metadata").map((any) => ({ ...good(), topics: any.topics ?? [] }));
     const run = fc.tuple(answers, fc.option(anyMetadata, { nil: undefined }));
     await fc.assert(
-      fc.asyncProperty(run, async ([all, topics]) => {
+      fc.property(run, async ([all, topics]) => {
         now = all;
         metadata = undefined;
         let timeout = 60_000;

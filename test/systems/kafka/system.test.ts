@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { child, formatAddress, parseAddress, root } from "../../../src/core/address";
 import type { Values } from "../../../src/core/contract/system";
 import { assertAllowed } from "../../../src/systems/kafka/allowed";
@@ -84,8 +84,8 @@ describe("“Go to…” in Kafka", () => {
 });
 
 describe("addresses in Kafka", () => {
-  it("are read from addresses, whatever a group is called", () => {
-    fc.assert(
+  it("are read from addresses, whatever a group is called", async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: "binary" }), fc.string({ unit: "grapheme" }), (group, member) => {
         const address = parseAddress(formatAddress(child(root("p", "kafka"), "groups", group, member)));
         assert.deepEqual(address && parseTarget(address), { is: "member", group, member });
@@ -134,8 +134,8 @@ describe("pages of a list", () => {
   const compare = (one: string, other: string) => (one < other ? -1 : one > other ? 1 : 0);
   const names = fc.uniqueArray(fc.string({ maxLength: 4 }), { maxLength: 40 }).map((list) => list.sort(compare));
 
-  it("hold every row once, whatever comes and goes between them", () => {
-    fc.assert(
+  it("hold every row once, whatever comes and goes between them", async () => {
+    await fc.assert(
       fc.property(names, fc.integer({ min: 1, max: 10 }), fc.nat(50), (list, limit, gone) => {
         const seen: string[] = [];
         let rest: readonly string[] = list;

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { partOfBytes } from "../../../src/systems/kit/document-part";
 
 /** A part of `all` as a session reads it for an editor. */
@@ -24,9 +24,9 @@ describe("the parts of a large text", () => {
     assert.equal(before.end, last.begin);
   });
 
-  it("follow one another without a gap, forwards and backwards", () => {
+  it("follow one another without a gap, forwards and backwards", async () => {
     const text = fc.array(fc.constantFrom("a", "ö", "键", "🙂", "\n", "\r\n"), { minLength: 1, maxLength: 400 });
-    fc.assert(
+    await fc.assert(
       fc.property(text, fc.integer({ min: 8, max: 60 }), (characters, length) => {
         const all = Buffer.from(characters.join(""));
         let part = read(all, "", length);

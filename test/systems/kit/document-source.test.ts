@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { partOfBytes } from "../../../src/systems/kit/document-part";
 import { openDocumentSource } from "../../../src/systems/kit/document-source";
 import { NEVER } from "../../support/session";
@@ -21,7 +21,7 @@ describe("a file with a listed length", () => {
       fc.nat(3_000_000),
       fc.nat(20).map((steps) => steps * 65_536),
     );
-    const property = fc.asyncProperty(length, length, length, length, async (listed, unlisted, offset, response) => {
+    const property = fc.property(length, length, length, length, async (listed, unlisted, offset, response) => {
       const size = listed + unlisted;
       const { source } = await open(listed, size, 10_000 + response);
       assert.equal(source.size, size);

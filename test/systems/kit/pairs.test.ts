@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { arePairs, parsePairs } from "../../../src/systems/kit/pairs";
 
 describe("headers and settings as they are typed", () => {
@@ -19,10 +19,10 @@ describe("headers and settings as they are typed", () => {
       assert.ok(!arePairs(parsePairs(bad, ":")), bad);
   });
 
-  it("keep every value that is escaped", () => {
+  it("keep every value that is escaped", async () => {
     const name = fc.stringMatching(/^[a-z]+$/);
     const value = fc.string().filter((text) => text === text.trim() && !/[\r\n]/.test(text));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.record({ name, value }, { noNullPrototype: true })), (pairs) => {
         const written = pairs.map(({ name, value }) => `${name}: ${value.replace(/[\\;]/g, "\\$&")}`).join(";");
         assert.deepEqual(parsePairs(written, ":"), pairs);

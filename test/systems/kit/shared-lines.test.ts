@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { ImportInput } from "../../../src/core/contract/transfer";
 import { RestoreGroups } from "../../../src/core/edits/restore-groups";
 import { dropSharedLines } from "../../../src/systems/kit/transfer/shared-lines";
@@ -29,7 +29,7 @@ describe("the lines that two exports share", () => {
     const anyLines = fc.uniqueArray(fc.stringMatching(/^[ab\0]{1,9}$/), { maxLength: 1_200, size: "max" });
     const without = (lines: readonly string[], others: readonly string[]) =>
       lines.filter((one) => !others.includes(one));
-    const property = fc.asyncProperty(anyLines, anyLines, async (saved, current) =>
+    const property = fc.property(anyLines, anyLines, async (saved, current) =>
       assert.deepEqual(await drop(saved, current), [without(saved, current), without(current, saved)]),
     );
     await fc.assert(property, { numRuns: 20 });

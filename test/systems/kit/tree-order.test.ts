@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Piece, rankName, sliceNames, slicePage, sliceServerList } from "../../../src/systems/kit/paging";
 import { compareNaturally } from "../../../src/systems/kit/tree-order";
 
@@ -15,10 +15,10 @@ describe("the order of a tree", () => {
     assert.deepEqual(sorted.toReversed().sort(compare), sorted);
   });
 
-  it("agrees with the collator of VS Code's Explorer on letters and digits", () => {
+  it("agrees with the collator of VS Code's Explorer on letters and digits", async () => {
     const collator = new Intl.Collator("en", { numeric: true });
     const name = someText("0", "1", "2", "9", "a", "b");
-    fc.assert(
+    await fc.assert(
       fc.property(name, name, (one, other) => {
         const expected = collator.compare(one, other) || Buffer.compare(Buffer.from(one), Buffer.from(other));
         assert.equal(Math.sign(compare(one, other)), Math.sign(expected));
@@ -27,8 +27,8 @@ describe("the order of a tree", () => {
     );
   });
 
-  it("is a total order", () => {
-    fc.assert(
+  it("is a total order", async () => {
+    await fc.assert(
       fc.property(someNames, (names) => {
         for (const [i, one] of names.sort(compare).entries())
           for (const [j, other] of names.entries()) assert.equal(Math.sign(compare(one, other)), Math.sign(i - j));
@@ -57,7 +57,7 @@ describe("the order of a tree", () => {
     const writes = fc.array(someNames, { minLength: 1, maxLength: 4 });
     const maxItems = fc.option(fc.integer({ min: 20, max: 80 }));
     await fc.assert(
-      fc.asyncProperty(someNames, writes, fc.integer({ min: 1, max: 7 }), maxItems, async (own, others, limit, max) => {
+      fc.property(someNames, writes, fc.integer({ min: 1, max: 7 }), maxItems, async (own, others, limit, max) => {
         const listNames = (page: number) => [...new Set([...own, ...(others[page % others.length] ?? [])])];
         const seen: string[] = [];
         let piece: Piece<string> | undefined;

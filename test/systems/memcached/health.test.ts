@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { root } from "../../../src/core/address";
 import { buildHealthSample } from "../../../src/systems/memcached/health/sample";
 import { memcached } from "../../../src/systems/memcached/system";
@@ -84,7 +84,7 @@ describe("the health of Memcached", () => {
       .array(fc.tuple(fc.constantFrom(...names, "curr_connections", "rejected_connections"), values))
       .map((pairs) => new Map(pairs));
     return fc.assert(
-      fc.asyncProperty(stats, stats, async (now, other) => {
+      fc.property(stats, stats, async (now, other) => {
         const readings = {
           takenAt: 1,
           stats: now,

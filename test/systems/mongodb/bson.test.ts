@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isFailure } from "../../../src/core/failure";
 import { parseGeneratedJson } from "../../../src/systems/kit/search/read-value";
 import { decimalText, parseDecimal } from "../../../src/systems/mongodb/bson/decimal";
@@ -46,8 +46,8 @@ const { value } = fc.letrec<{ value: BsonValue }>((tie) => ({
 const say = (written: string): string => formatJson(parseDocument(written));
 
 describe("MongoDB's documents", () => {
-  it("are the same bytes after they were written as JSON and read again: types, digits, order, duplicates", () => {
-    fc.assert(
+  it("are the same bytes after they were written as JSON and read again: types, digits, order, duplicates", async () => {
+    await fc.assert(
       fc.property(value, (value) => {
         const again = parseValue(jsonOfValue(value));
         assert.equal(again.type, value.type);
@@ -57,7 +57,7 @@ describe("MongoDB's documents", () => {
     );
   });
 
-  it("are decoded directly as their JSON is parsed", () => {
+  it("are decoded directly as their JSON is parsed", async () => {
     let direct = 0;
     const tagged = fc.constantFrom("{ $a: { b: 1 } }", "{ $a: [1], b: 2 }", "{ $ref: 'a', $id: 1 }").map(parseValue);
     const property = fc.property(fc.oneof({ arbitrary: value, weight: 9 }, tagged), ({ type, bytes }) => {
@@ -66,7 +66,7 @@ describe("MongoDB's documents", () => {
       assert.deepEqual(decoded, parseGeneratedJson(jsonOfValue({ type, bytes })));
       direct++;
     });
-    fc.assert(property, { numRuns: 500 });
+    await fc.assert(property, { numRuns: 500 });
     assert.ok(direct > 300, `${direct}`);
   });
 
@@ -113,7 +113,7 @@ describe("MongoDB's documents", () => {
     for (const [written, message] of wrong) assert.throws(() => parseDocument(written), { code: "invalid", message });
   });
 
-  it("are refused with a failure, whatever somebody types", () => {
+  it("are refused with a failure, whatever somebody types", async () => {
     const pieces = [
       "{",
       "}",
@@ -138,7 +138,7 @@ describe("MongoDB's documents", () => {
       "/*",
       "$code",
     ];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.constantFrom(...pieces)), (typed) => {
         try {
           parseValue(typed.join(""));
@@ -176,7 +176,7 @@ describe("MongoDB's documents", () => {
 });
 
 describe("an _id in an address", () => {
-  it("is readable, and leads back to the same value", () => {
+  it("is readable, and leads back to the same value", async () => {
     const written: readonly (readonly [string, string])[] = [
       ['"O-700042"', "O-700042"],
       ["42", "42"],
@@ -194,7 +194,7 @@ describe("an _id in an address", () => {
       assert.equal(idText(parseValue(value)), text);
       assert.equal(idText(parseId(text) ?? stringValue(Buffer.from("nothing"))), text);
     }
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array(), (bytes) => {
         const id = stringValue(bytes);
         assert.deepEqual(parseId(idText(id)), id);

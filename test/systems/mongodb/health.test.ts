@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { inSlices } from "../../../src/core/deadline";
 import { Failure } from "../../../src/core/failure";
 import { verbatim } from "../../../src/core/text";
@@ -66,7 +66,7 @@ describe("the health of a MongoDB replica set", () => {
     const KINDS = { data: {}, passive: { priority: 0 }, voteless: { priority: 0, votes: 0 }, arbiter: A.config };
     const member = fc.record({ kind: fc.constantFrom("data", "passive", "voteless", "arbiter"), isUp: fc.boolean() });
     await fc.assert(
-      fc.asyncProperty(fc.array(member, { maxLength: 6 }), async (others) => {
+      fc.property(fc.array(member, { maxLength: 6 }), async (others) => {
         const all = [{ kind: "data", isUp: true } as const, ...others];
         const voters = all.filter(({ kind }) => kind !== "voteless");
         const majority = Math.floor(voters.length / 2) + 1;
@@ -330,7 +330,7 @@ describe("MongoDB's responses about its health", () => {
       "lastWrite",
     );
     await fc.assert(
-      fc.asyncProperty(top, fc.array(fc.oneof(member, member, value), { maxLength: 5 }), async (rest, members) => {
+      fc.property(top, fc.array(fc.oneof(member, member, value), { maxLength: 5 }), async (rest, members) => {
         const response = encodeDocument({
           ...rest,
           members,

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parseDocument, parseWithLiterals } from "../../../src/systems/mongodb/bson/parse";
 import { keepTypes } from "../../../src/systems/mongodb/edits/keep-types";
 import { say } from "../../support/session";
@@ -11,9 +11,9 @@ function check(before: string, typed: string, expected: string, change?: string)
 }
 
 describe("number types in a saved MongoDB document", () => {
-  it("never converts array items that were only moved", () => {
+  it("never converts array items that were only moved", async () => {
     const items = ["1", "1", "1.0", "Long(1)", "{ n: 2 }", "{ n: 2.0 }", "[3]", "[3.5]"];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.shuffledSubarray(items), (kept) => check(`[${items}]`, `[${kept}]`, `[${kept}]`)),
       { seed: 1 },
     );

@@ -1,22 +1,17 @@
 import assert from "node:assert/strict";
 import { runInThisContext } from "node:vm";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isFailure } from "../../../src/core/failure";
 import { jsonOfValue } from "../../../src/systems/mongodb/bson/json";
 import { parseValue } from "../../../src/systems/mongodb/bson/parse";
+import { sample } from "../../support/sample";
+import { useTimeZone } from "../../support/time-zone";
 
 const json = (input: string) => jsonOfValue(parseValue(input));
 const SEED = { seed: 1, numRuns: 500 };
 
 describe("dates and numbers in MongoDB documents", () => {
-  const zone = process.env.TZ;
-  before(() => {
-    process.env.TZ = "Europe/Berlin";
-  });
-  after(() => {
-    if (zone === undefined) delete process.env.TZ;
-    else process.env.TZ = zone;
-  });
+  useTimeZone("Europe/Berlin");
 
   it("uses local time only where JavaScript does", () => {
     assert.match(json('new Date("2026-03-04T10:30:00")'), /T09:30/);
@@ -62,9 +57,9 @@ describe("dates and numbers in MongoDB documents", () => {
         .map((parts) => parts.flat(2).join(" ")),
     }));
     let accepted = 0;
-    for (const input of fc
-      .sample(sum, SEED)
-      .flatMap((terms) => [terms, `${date} - ${terms}`].map((all) => `new Date(${all})`))) {
+    for (const input of sample(sum, SEED).flatMap((terms) =>
+      [terms, `${date} - ${terms}`].map((all) => `new Date(${all})`),
+    )) {
       try {
         assert.equal(read(input), runInThisContext(`+${input}`), input);
         accepted++;
@@ -104,8 +99,8 @@ describe("dates and numbers in MongoDB documents", () => {
   for (const input of ["1e999", "1e-999", "010", '"\\ud800"', '"C:\\data"', 'BinData(0, "YWJjZ")'])
     it(`refuses ${input}`, () => assert.throws(() => json(input), { code: "invalid" }));
 
-  it("accepts exactly the days of the calendar", () => {
-    fc.assert(
+  it("accepts exactly the days of the calendar", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1970, max: 2400 }), fc.nat(13), fc.nat(32), (year, month, day) => {
         const date = [year, month, day].map((part) => `${part}`.padStart(2, "0")).join("-");
         const parse = () => json(`ISODate("${date}")`);
@@ -116,8 +111,8 @@ describe("dates and numbers in MongoDB documents", () => {
     );
   });
 
-  it("keeps every digit of a number without quotes", () => {
-    fc.assert(
+  it("keeps every digit of a number without quotes", async () => {
+    await fc.assert(
       fc.property(fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }), (value) => {
         assert.equal(parseValue(`NumberLong(${value})`).bytes.readBigInt64LE(), value);
         assert.equal(json(`NumberDecimal(${value}.10)`), `{"$numberDecimal":"${value}.10"}`);

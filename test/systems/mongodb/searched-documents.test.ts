@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { child, root } from "../../../src/core/address";
 import type { SearchQuery } from "../../../src/core/contract/search";
 import { compileFilter } from "../../../src/features/search/filter";
@@ -70,7 +70,7 @@ describe("a search of MongoDB's documents without their JSON", () => {
   it("finds what a search of the JSON finds, and skips no gap", async () => {
     const filters = QUERIES.map((query) => withLoggedForms(compileFilter(query)));
     const ruledOut = { byText: 0, byFields: 0 };
-    const property = fc.asyncProperty(documents, async (stored) => {
+    const property = fc.property(documents, async (stored) => {
       const name = Buffer.from(idText(valueAt(stored, "_id") ?? assert.fail()));
       const bytes = await readDecodedJson(stored, "shop.orders", UNDECODED, NEVER);
       const { contents, gaps } = readValue(READING, { bytes, language: "json" });

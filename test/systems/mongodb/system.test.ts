@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { createServer, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { DIRECT } from "../../../dev/servers/neighbours/mongodb";
 import { child, formatAddress, root } from "../../../src/core/address";
 import { SentLog } from "../../../src/core/contract/sent";
@@ -365,7 +365,7 @@ describe("a server that is no MongoDB, or a broken one", () => {
       fc.constantFrom(Buffer.from("ffffff7f0261000000000000", "hex"), Buffer.from("0a0000000261616161610000", "hex")),
     );
     await fc.assert(
-      fc.asyncProperty(documents, async (document) => {
+      fc.property(documents, async (document) => {
         const greeting = new Set(["hello", "buildInfo", "listDatabases"]);
         let greeted = 0;
         let timeout = 10_000;

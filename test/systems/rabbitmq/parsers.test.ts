@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { hasCode } from "../../../src/core/failure";
 import { encodeTable } from "../../../src/systems/rabbitmq/client/amqp-fields";
 import { ContentHeader } from "../../../src/systems/rabbitmq/client/content-header";
@@ -46,9 +46,9 @@ describe("an AMQP content header", () => {
 });
 
 describe("a topic binding", () => {
-  it("matches one word with * and any number with #", () => {
+  it("matches one word with * and any number with #", async () => {
     const words = (...choices: string[]) => fc.array(fc.constantFrom(...choices), { maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(words("a", "b", "*", "#"), words("a", "b"), (pattern, key) => {
         const expected = new RegExp(`^${pattern.join("").replaceAll("*", ".").replaceAll("#", ".*")}$`);
         assert.equal(matchesTopic(pattern.join("."), key.join(".")), expected.test(key.join("")));

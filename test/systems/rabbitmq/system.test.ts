@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { createServer, type RequestListener } from "node:http";
 import { createServer as createTcp, type Socket } from "node:net";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { child, formatAddress } from "../../../src/core/address";
 import { LIST_TAB } from "../../../src/core/contract/place-page";
 import { isFailure } from "../../../src/core/failure";
@@ -80,11 +80,11 @@ describe("a connection to RabbitMQ", () => {
     );
   });
 
-  it("has one name for each queue, whatever the names are", () => {
+  it("has one name for each queue, whatever the names are", async () => {
     assert.equal(nameIn("/", "mail"), "mail");
     assert.equal(nameIn("shop", "mail"), "mail (shop)");
     const name = fc.oneof(fc.string(), fc.constantFrom("a (b)", "a ((b) c)", " (", ")", "~28", "a (/)", "\n (\n)"));
-    fc.assert(
+    await fc.assert(
       fc.property(name, name, (vhost, queue) => {
         assert.deepEqual(readName(nameIn(vhost, queue)), { vhost, name: queue });
       }),

@@ -1,6 +1,6 @@
 // @needs nothing @gate
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { child } from "../../../src/core/address";
 import { askEverything } from "../../support/contract";
 import { Outcomes } from "../../support/outcomes";
@@ -69,7 +69,7 @@ describe("what listens where a Redis should", () => {
       master: fc.oneof({ weight: 4, arbitrary: fc.constant(undefined) }, fc.constant("m")),
     });
     await fc.assert(
-      fc.asyncProperty(run, async ({ answers, info, master }) => {
+      fc.property(run, async ({ answers, info, master }) => {
         let next = 0;
         await met(
           (socket) =>

@@ -1,7 +1,7 @@
 // @needs nothing @gate
 
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isFailure } from "../../../src/core/failure";
 import { NEVER } from "../../support/session";
 import { database, keyAt, opened } from "./opened";
@@ -43,7 +43,7 @@ function assertFailure(error: unknown): undefined {
 describe("what listens where a Redis should", () => {
   it("answers rubbish: a failure, and no uncaught exception", async () => {
     await fc.assert(
-      fc.asyncProperty(rubbish, async (pieces) => {
+      fc.property(rubbish, async (pieces) => {
         await met(
           (socket) => socket.on("data", () => socket.write(pieces)),
           async (url) => {
@@ -59,7 +59,7 @@ describe("what listens where a Redis should", () => {
   it("answers rubbish later: the same, whatever is asked", async () => {
     const range = { offset: 0, length: 10 };
     await fc.assert(
-      fc.asyncProperty(rubbish, async (pieces) => {
+      fc.property(rubbish, async (pieces) => {
         await met(
           almostRedis((_, socket) => void socket.write(pieces)),
           async (url) => {

@@ -1,7 +1,7 @@
 // @needs nothing @gate
 
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Failure } from "../../../src/core/failure";
 import { verbatim } from "../../../src/core/text";
 import {
@@ -103,7 +103,7 @@ describe("ZooKeeper's responses about its health", () => {
     );
     const anyText = fc.array(pieces, { maxLength: 30 }).map((parts) => parts.join(""));
     await fc.assert(
-      fc.asyncProperty(anyText, fc.array(anyText, { minLength: 1, maxLength: 3 }), async (config, responses) => {
+      fc.property(anyText, fc.array(anyText, { minLength: 1, maxLength: 3 }), async (config, responses) => {
         const servers = responses.map((response, index) => ({
           address: `zk${index}:1`,
           id: parseServerId(response) ?? `${index}`,
@@ -124,7 +124,7 @@ describe("the health of a ZooKeeper ensemble", () => {
   it("is never misjudged, whichever servers run and whichever are reachable", async () => {
     const server = fc.record({ runs: fc.boolean(), isReachable: fc.boolean(), isObserver: fc.boolean() });
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(server, { maxLength: 8 }),
         fc.boolean(),
         fc.boolean(),

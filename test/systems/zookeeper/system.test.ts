@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { createServer, type Socket } from "node:net";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { freePort } from "../../../dev/servers/process";
 import { child, formatAddress, root } from "../../../src/core/address";
 import { SentLog } from "../../../src/core/contract/sent";
@@ -107,9 +107,9 @@ describe("ZooKeeper", () => {
     assert.throws(() => digestResponse("x", { user: "", password: "" }), RangeError);
   });
 
-  it("puts frames together however they are cut", () => {
+  it("puts frames together however they are cut", async () => {
     const frame = fc.uint8Array({ maxLength: 20 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(frame), fc.array(fc.integer({ min: 1, max: 30 })), (sent, cuts) => {
         const all = Buffer.concat(sent.map((bytes) => buffer(bytes)));
         const frames = new Frames();

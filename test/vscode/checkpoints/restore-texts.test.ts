@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { child, root } from "../../../src/core/address";
 import { countBy } from "../../../src/core/collections/group-by";
 import type { RestoreWarning } from "../../../src/core/contract/restore";
@@ -39,7 +39,7 @@ function buildPlan(
 }
 
 describe("the confirmation of a restore", () => {
-  it("has at most eight lines with its question, and always names the deletions and a loss", () => {
+  it("has at most eight lines with its question, and always names the deletions and a loss", async () => {
     const property = fc.property(
       fc.array(anyItem, { maxLength: 200, size: "max" }),
       fc.array(anyLevel),
@@ -53,7 +53,7 @@ describe("the confirmation of a restore", () => {
         assert.equal(lines.includes("A loss."), levels.includes("loss"));
       },
     );
-    fc.assert(property);
+    await fc.assert(property);
   });
 
   it("names the one key that it replaces beside many of another prefix", () => {

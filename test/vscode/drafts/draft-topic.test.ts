@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parse } from "jsonc-parser";
 import { child, root } from "../../../src/core/address";
 import {
@@ -14,8 +14,8 @@ import {
 const RECORD = child(root("p", "kafka"), "topics", "payments.dlq", "0", "7");
 
 describe("the topic of a draft", () => {
-  it("changes without touching the value, also a second time", () => {
-    fc.assert(
+  it("changes without touching the value, also a second time", async () => {
+    await fc.assert(
       fc.property(fc.json(), (json) => {
         const value = `"value": { "topic": "inner", "n": 9007199254740993, "any": ${json} } /* mine */`;
         const draft = `// {\n{ ${value}, "partition": 5 }`;

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { applyRows, NO_ROWS, type RowStore } from "../../../src/webview/panel/model";
 import type { Row } from "../../../src/webview/panel/protocol/table";
 
@@ -32,10 +32,10 @@ describe("the rows of a panel", () => {
     assert.deepEqual(values(before), ["a", "b"]);
   });
 
-  it("are never lost or shown twice, whatever order comes", () => {
+  it("are never lost or shown twice, whatever order comes", async () => {
     const id = fc.constantFrom("a", "b", "c", "d", "e", "f");
     const ids = fc.array(id, { maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uniqueArray(id), ids, ids, fc.option(ids, { nil: undefined }), (first, changed, gone, order) => {
         const store = applyRows(whole(...first), { whole: false, rows: changed.map((one) => row(one)), gone, order });
         const expected = new Set([...first.filter((one) => !gone.includes(one)), ...changed]);

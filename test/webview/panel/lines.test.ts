@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   buildLines,
   compareKeys,
@@ -121,7 +121,7 @@ const sorted = (cells: readonly (Cell | undefined)[], descending = false): strin
   sortRows(rows(cells), { column: "value", descending }, "en").map(({ id }) => id);
 
 describe("sorting a table", () => {
-  it("compares decimal digits as numbers of any size", () => {
+  it("compares decimal digits as numbers of any size", async () => {
     assert.deepEqual(sorted(["9007199254740993", "9007199254740992", "18446744073709551615", "-5", "7"]), [
       "3",
       "4",
@@ -130,7 +130,7 @@ describe("sorting a table", () => {
       "2",
     ]);
     const words = new Intl.Collator("en");
-    fc.assert(
+    await fc.assert(
       fc.property(fc.bigInt(), fc.bigInt(), (one, other) => {
         const expected = one < other ? -1 : one > other ? 1 : 0;
         assert.equal(compareKeys(sortKey(`${one}`), sortKey(`${other}`), words), expected);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isFailure } from "../../../src/core/failure";
 import { parseExpression } from "../../../src/features/search/expression";
 import { classifyRowInput, rowFilter } from "../../../src/tables/row-filter";
@@ -107,14 +107,14 @@ describe("what is typed into a search box", () => {
     assert.deepEqual(listMeanings("totl > 3"), ["condition", "condition", "text"]);
   });
 
-  it("has a meaning whatever it is, and each valid comparison of a field is a condition", () => {
+  it("has a meaning whatever it is, and each valid comparison of a field is a condition", async () => {
     const unit = fc.constantFrom(
       ..."a b 1 = < ( ) ! & \" ' : * and or not is null contains f(".split(" "),
       " ",
       " a = 1 ",
       " and ",
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit, maxLength: 8 }), (rest) => {
         listMeanings(rest);
         try {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { page } from "../../../src/webview/shared/page";
 
 const parts = {
@@ -21,9 +21,9 @@ describe("the page of a panel", () => {
     assert.ok(html.indexOf("Content-Security-Policy") < html.indexOf("<style"));
   });
 
-  it("takes a title of strangers as text", () => {
+  it("takes a title of strangers as text", async () => {
     const tags = (html: string) => html.match(/<[^>]*>/g)?.map((tag) => tag.replace(/"[^"]*"/g, '""'));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(fc.string(), fc.constant('</title><script>alert(1)</script>"')), (title) => {
         assert.deepEqual(tags(page({ ...parts, title })), tags(page(parts)));
       }),

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   computeScrollTop,
   ROW_HEIGHT,
@@ -10,9 +10,9 @@ import {
 } from "../../../src/webview/shared/scroll-geometry";
 
 describe("the rows that are drawn", () => {
-  it("are those in sight, and not many more, of as many as there are", () => {
+  it("are those in sight, and not many more, of as many as there are", async () => {
     const pixels = fc.integer({ min: -3_000_000, max: 3_000_000 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         pixels,
         fc.integer({ min: 0, max: 2000 }),

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { FrameReader } from "../../../../src/connections/containers/relay/frames";
 
 function formatHeader(stream: number, length: number): Buffer {
@@ -20,7 +20,7 @@ function read(bytes: Buffer, cuts: readonly number[]): readonly (readonly number
 describe("the frames of a program's streams", () => {
   const cuts = fc.array(fc.nat(), { maxLength: 40, size: "max" });
 
-  it("give each byte to its stream in order, wherever the chunks end", () => {
+  it("give each byte to its stream in order, wherever the chunks end", async () => {
     const payload = fc.oneof(fc.uint8Array({ maxLength: 3 }), fc.uint8Array({ minLength: 250, maxLength: 270 }));
     const frames = fc.array(fc.tuple(fc.constantFrom(1, 2), payload), { maxLength: 5 });
     const property = fc.property(frames, cuts, (sent, at) => {
@@ -28,14 +28,14 @@ describe("the frames of a program's streams", () => {
       const expected = sent.flatMap(([stream, data]) => [...data].map((byte) => [stream, byte]));
       assert.deepEqual(read(bytes, at), expected);
     });
-    fc.assert(property);
+    await fc.assert(property);
   });
 
-  it("are read alike from any bytes, whole or in chunks", () => {
+  it("are read alike from any bytes, whole or in chunks", async () => {
     const property = fc.property(fc.uint8Array({ max: 2, maxLength: 80, size: "max" }), cuts, (bytes, at) => {
       assert.deepEqual(read(Buffer.from(bytes), at), read(Buffer.from(bytes), []));
     });
-    fc.assert(property);
+    await fc.assert(property);
   });
 
   it("are passed on before they are complete, even with the greatest length", () => {

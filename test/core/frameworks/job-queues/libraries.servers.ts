@@ -1,7 +1,7 @@
 // @needs own:redis
 
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Redis } from "ioredis";
 import {
   JOB_STATES,
@@ -229,8 +229,8 @@ describe("job libraries", () => {
         fc.constantFrom("1e999", "-1", "__proto__"),
       );
       const scenarios = fc.constantFrom<ScenarioName>("waiting", "failed", "retrying", "killed");
-      const damages = fc.infiniteStream(fc.option(junk, { freq: 2 }));
-      const property = fc.asyncProperty(scenarios, damages, async (scenario, damage) => {
+      const damages = fc.iterator(fc.option(junk, { freq: 2 }));
+      const property = fc.property(scenarios, damages, async (scenario, damage) => {
         const recording = loadRecording(library, scenario);
         const keys = recording.keys.map(([name, type, ttl, ...values]): RecordedKey => {
           const isValue = (at: number) => type === "list" || type === "string" || (type === "hash" && at % 2 === 1);

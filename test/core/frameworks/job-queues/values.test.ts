@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { JOB_LIBRARIES } from "../../../../src/core/frameworks/job-queues/libraries";
 import { splitProtobuf } from "../../../../src/core/frameworks/job-queues/protobuf";
 import { parseQueueId, toJobQueue } from "../../../../src/core/frameworks/job-queues/queue-ids";
 import { findLastException, parseTime } from "../../../../src/core/frameworks/job-queues/values";
 
 describe("the values of job libraries", () => {
-  it("keep any prefix and name in a queue's ID", () => {
+  it("keep any prefix and name in a queue's ID", async () => {
     const text = fc.string({ unit: "grapheme-ascii" });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...JOB_LIBRARIES), text, text, (library, prefix, name) => {
         const queue = toJobQueue(2, library, { prefix, name });
         assert.deepEqual(parseQueueId(queue.id), queue);
@@ -29,9 +29,11 @@ describe("the values of job libraries", () => {
     assert.equal(findLastException("Work-horse terminated unexpectedly"), "Work-horse terminated unexpectedly");
   });
 
-  it("yield the whole fields of a truncated or random Protobuf message", () => {
+  it("yield the whole fields of a truncated or random Protobuf message", async () => {
     const fields = splitProtobuf(Buffer.from("089601120268691a0568", "hex"));
     assert.deepEqual(Object.fromEntries(fields), { 1: [150], 2: [Buffer.from("hi")] });
-    fc.assert(fc.property(fc.uint8Array(), (bytes) => splitProtobuf(Buffer.from(bytes)).size <= bytes.length / 2));
+    await fc.assert(
+      fc.property(fc.uint8Array(), (bytes) => splitProtobuf(Buffer.from(bytes)).size <= bytes.length / 2),
+    );
   });
 });

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { LIBS } from "../../../../dev/servers/folders";
 import { compileJava, countedJava } from "../../../../dev/servers/java";
 import { fetchLibrary, QUICK_JVM } from "../../../../dev/servers/maven";

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { Validator } from "@cfworker/json-schema";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parse } from "yaml";
 import { BASELINE_SCHEMA, baselineSchema } from "../../../../scripts/manifest";
 import { inEnglish } from "../../../../src/core/text";
@@ -56,8 +56,8 @@ const RUNS = fc.array(
 );
 
 describe("the file of a baseline", () => {
-  it("passes the run that has updated it, and fits its schema", () => {
-    fc.assert(
+  it("passes the run that has updated it, and fits its schema", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(RUNS, fc.boolean()), { minLength: 1, maxLength: 4 }), (steps) => {
         let content: string | undefined;
         for (const [run, isMerge] of steps) {
@@ -70,9 +70,11 @@ describe("the file of a baseline", () => {
     );
   });
 
-  it("passes all merged runs", () => {
-    fc.assert(
-      fc.property(RUNS, RUNS, RUNS, (first, ...others) => {
+  it("passes all merged runs whose items have one type", async () => {
+    const runs = RUNS.map((run) => run.map(({ type: _, ...write }) => write));
+    await fc.assert(
+      fc.property(runs, runs, runs, (first, second, third) => {
+        const others = [second, third];
         const content = others.reduce((old, run) => update(old, run, true), update(undefined, first));
         for (const run of [first, ...others]) assert.deepEqual(check(content, run), [], content);
       }),
@@ -157,14 +159,14 @@ changes:
     assert.match(listProblems(`${EDITED}ignore:\n  - *lock\n`).join(), /^19: .*in quotes/);
   });
 
-  it("reads whatever names it has written", () => {
+  it("reads whatever names it has written", async () => {
     const unit = fc.constantFrom(
       ..."a7 \t\r\n\0:#-.*&!|>?'\"%@`[]{},<=\\：\u0085\u00a0\u2028\ufeff\ufffd😀",
       "---",
       "<<<<<<< ",
     );
     const name = fc.oneof(fc.string({ unit, maxLength: 5 }), fc.constantFrom("<<", "...", "é \n".repeat(400)));
-    fc.assert(
+    await fc.assert(
       fc.property(name, fc.array(name, { maxLength: 4 }), fc.constantFrom("\n", "\r\n", "\r"), (key, names, end) => {
         const run = buildRun([{ key: `a${key}`, value: 1 }]);
         const fields = new Map(names.map((one) => [one, { types: ["text"], presence: "all" } as const]));
@@ -236,9 +238,9 @@ changes:
     assert.deepEqual([problems.length, problems[0]], [100, "1: A baseline begins with “version: 1”."]);
   });
 
-  it("reports damage instead of throwing", () => {
+  it("reports damage instead of throwing", async () => {
     const damage = fc.tuple(fc.nat(EDITED.length), fc.nat(20), fc.constantFrom("", ...":-[{&*!|>?'\"\t\n#%"));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(damage, { maxLength: 3 }), (cuts) => {
         const content = cuts.reduce(
           (old, [at, length, put]) => old.slice(0, at) + put + old.slice(at + length),

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { child, root } from "../../../../src/core/address";
 import { chunks } from "../../../../src/core/collections/chunks";
 import {
@@ -11,6 +11,7 @@ import {
 import type { ShapeGap } from "../../../../src/features/changes/baseline/shape";
 import { toBaseline } from "../../../../src/features/changes/baseline/update";
 import type { Change } from "../../../../src/features/changes/change";
+import { sample } from "../../../support/sample";
 import { times } from "../rules/sample-changes";
 import { buildRun, listDifferences, type Write } from "./sample-runs";
 
@@ -76,7 +77,7 @@ describe("the comparison of two runs", () => {
 
   it("finds the short tokens that follow a prefix without a delimiter", () => {
     const bytes = fc.uint8Array({ minLength: 8, maxLength: 8 });
-    const tokens = fc.sample(fc.noBias(bytes), 120).map((one) => Buffer.from(one).toString("base64url"));
+    const tokens = sample(fc.noBias(bytes), 120).map((one) => Buffer.from(one).toString("base64url"));
     const runs = chunks(tokens, 20).map((some) => some.map((token) => ({ key: `app_filter_cache${token}`, value: 1 })));
     // A few tokens begin like one more word.
     for (const run of runs)
@@ -215,10 +216,10 @@ describe("patterns of a baseline", () => {
     );
   });
 
-  it("match as the same regular expression does", () => {
+  it("match as the same regular expression does", async () => {
     const words = (...parts: string[]) =>
       fc.array(fc.constantFrom(...parts), { maxLength: 7 }).map((all) => all.join(""));
-    fc.assert(
+    await fc.assert(
       fc.property(words("a", "b", ":", "/", "*"), words("a", "b", ":", "/"), (pattern, name) => {
         const source = pattern.replace(/\*+/g, ({ length }) => (length > 1 ? ".*" : "[^:/]*"));
         const matches = new RegExp(`^${source}$`).test(name);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parseOpenPaths } from "../../../../src/systems/hdfs/client/fsck";
 
 const START = "FSCK started by ada (auth:SIMPLE) from /127.0.0.1 for path /in at Fri Jan 01 02:00:00 UTC 2027\n";
@@ -15,7 +15,7 @@ describe("the report of fsck", () => {
     storage: fc.constantFrom("", "replicated: replication=3, ", "erasure-coded: policy=RS-6-3-1024k, "),
   });
 
-  it("gives each open file, whatever its name, and never a part of them", () => {
+  it("gives each open file, whatever its name, and never a part of them", async () => {
     const property = fc.property(fc.array(file), fc.nat(), (files, cut) => {
       const lines = files.map(
         ({ name, before, storage }) => `${before}/in/${name.join("")} 70 bytes, ${storage}1 block(s), OPENFORWRITE: `,
@@ -27,6 +27,6 @@ describe("the report of fsck", () => {
       );
       assert.throws(() => parseOpenPaths(body.slice(0, cut % (body.length + 1)), ["in"]), { code: "unsupported" });
     });
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
   });
 });

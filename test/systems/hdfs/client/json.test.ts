@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { integer, member, own, parseJson } from "../../../../src/systems/hdfs/client/path";
 
 describe("JSON of a server", () => {
-  it("keeps integers of 64 bits exact", () => {
-    fc.assert(
+  it("keeps integers of 64 bits exact", async () => {
+    await fc.assert(
       fc.property(fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }), fc.string(), (value, name) => {
         const parsed = parseJson(`{"name":${JSON.stringify(name)},"value":${value},"list":[${value}, ${value}]}`);
         assert.equal(integer(own(parsed, "value")), value);
@@ -19,8 +19,8 @@ describe("JSON of a server", () => {
     assert.deepEqual(parseJson(JSON.stringify({ [name]: name })), { [name]: name });
   });
 
-  it("is the same as JSON.parse for all other numbers", () => {
-    fc.assert(
+  it("is the same as JSON.parse for all other numbers", async () => {
+    await fc.assert(
       fc.property(fc.json(), fc.double({ noNaN: true, noDefaultInfinity: true }), (source, number) => {
         const all = `[${source}, ${number}, 0.1234567890123456789, "0.1234567890123456789"]`;
         fc.pre(!/(^|[^.\d])\d{16,}(?![\d.eE])/.test(all));

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { NotAListing, StatusScanner } from "../../../../src/systems/hdfs/client/listing";
 
 /** The entries of a text that comes in pieces of these sizes. */
@@ -18,13 +18,13 @@ function scan(source: string, sizes: readonly number[]): { entries: unknown[]; c
 const sizes = fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 1 });
 
 describe("the scanner of LISTSTATUS", () => {
-  it("finds the entries that JSON.parse finds, however the bytes are cut", () => {
+  it("finds the entries that JSON.parse finds, however the bytes are cut", async () => {
     const entry = fc.record({
       pathSuffix: fc.string({ unit: "grapheme" }),
       length: fc.nat(),
       deep: fc.json().map((json) => JSON.parse(json) as unknown),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(entry), sizes, fc.constantFrom(undefined, 2), (list, cuts, indent) => {
         const source = JSON.stringify({ FileStatuses: { FileStatus: list } }, undefined, indent);
         assert.deepEqual(scan(source, cuts), { entries: JSON.parse(JSON.stringify(list)), complete: true });
@@ -59,8 +59,8 @@ describe("the scanner of LISTSTATUS", () => {
     }, NotAListing);
   });
 
-  it("never fails otherwise", () => {
-    fc.assert(
+  it("never fails otherwise", async () => {
+    await fc.assert(
       fc.property(fc.string(), sizes, (odd, cuts) => {
         try {
           const scanner = new StatusScanner();

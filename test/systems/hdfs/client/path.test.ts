@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { child, formatAddress, parseAddress, root } from "../../../../src/core/address";
 import { encodePath, joinPath, showPath, splitPath } from "../../../../src/systems/hdfs/client/path";
 import { parseTarget } from "../../../../src/systems/hdfs/tree/target";
@@ -12,8 +12,8 @@ const component = fc
 const path = fc.array(component, { maxLength: 5 });
 
 describe("an HDFS path", () => {
-  it("comes back from its address, also through a Uri", () => {
-    fc.assert(
+  it("comes back from its address, also through a Uri", async () => {
+    await fc.assert(
       fc.property(path, (names) => {
         const address = child(root("p", "hdfs"), ...names);
         assert.deepEqual(parseTarget(address), names);
@@ -23,8 +23,8 @@ describe("an HDFS path", () => {
     );
   });
 
-  it("comes back from a request as the server decodes it", () => {
-    fc.assert(
+  it("comes back from a request as the server decodes it", async () => {
+    await fc.assert(
       fc.property(path, (names) => {
         const encoded = encodePath(names);
         assert.match(encoded, /^\/[A-Za-z0-9\-_.!~*'()%/]*$/);

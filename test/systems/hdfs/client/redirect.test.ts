@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Endpoint } from "../../../../src/systems/hdfs/client/endpoint";
 import { encodePath } from "../../../../src/systems/hdfs/client/path";
 import { readRedirect, withRange } from "../../../../src/systems/hdfs/client/redirect";
@@ -19,8 +19,8 @@ describe("the redirect to a DataNode", () => {
     assert.deepEqual(read(location, ["user", "a"], { dn: "localhost:1" }), ["localhost:1", target]);
   });
 
-  it("keeps our own path where the server has normalised it", () => {
-    fc.assert(
+  it("keeps our own path where the server has normalised it", async () => {
+    await fc.assert(
       fc.property(
         fc.constantFrom("back\\slash", "..;", "e\u0301", "\u00e9", "A\u030a", "\ud55c\uae00", "\u1112\u1161\u11ab"),
         (name) => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   parsePermission,
   parseStatus,
@@ -34,11 +34,11 @@ describe("a file's status", () => {
     assert.equal(parseStatus({ pathSuffix: "", type: "FILE", length: "9223372036854775807" })?.length, 2n ** 63n - 1n);
   });
 
-  it("is none without a name or a known type, whatever else comes", () => {
+  it("is none without a name or a known type, whatever else comes", async () => {
     for (const odd of [null, [], 1, "x", {}, { pathSuffix: "x" }, { pathSuffix: 1, type: "FILE" }])
       assert.equal(parseStatus(odd), undefined);
     assert.equal(parseStatus({ pathSuffix: "x", type: "DOOR" }), undefined);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.anything(), (odd) => {
         parseStatus(odd);
       }),
@@ -55,8 +55,8 @@ describe("a permission", () => {
     assert.equal(permissionText(0), "---------");
   });
 
-  it("comes back from its octal digits, however WebHDFS shortens them", () => {
-    fc.assert(
+  it("comes back from its octal digits, however WebHDFS shortens them", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 0o1777 }), (mode) => {
         assert.equal(parsePermission(mode.toString(8)), mode);
         assert.equal(parsePermission(permissionOctal(mode)), mode);

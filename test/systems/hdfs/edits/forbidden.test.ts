@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { allowDownloads, allowEdits, allowed, allowLooking, type Permit } from "../../../../src/systems/hdfs/allowed";
 import { startCall } from "../../../../src/systems/hdfs/client/call";
 import { Client } from "../../../../src/systems/hdfs/client/client";
@@ -18,7 +18,7 @@ const [looking = [], downloads = [], edits = []] = allowed.map(({ names }) => [.
 const changes = edits.filter((request) => !request.startsWith("GET "));
 
 describe("what an edit of HDFS may send", () => {
-  it("is a list that no other transport has", () => {
+  it("is a list that no other transport has", async () => {
     assert.ok(changes.length > 0);
     for (const request of changes) {
       assert.doesNotThrow(() => allowEdits(request));
@@ -27,7 +27,7 @@ describe("what an edit of HDFS may send", () => {
     for (const request of edits) assert.throws(() => allowLooking(request), { code: "forbidden" });
     for (const request of downloads) assert.doesNotThrow(() => allowDownloads(request));
     const known = new Set([...looking, ...edits].map((request) => request.split(" ")[1]));
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.constantFrom("GET", "PUT", "POST", "DELETE", "PATCH", "constructor"),
         fc.string(),

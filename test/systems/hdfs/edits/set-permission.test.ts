@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { permissionOctal } from "../../../../src/systems/hdfs/client/path";
 import { isModeChange, parseMode } from "../../../../src/systems/hdfs/edits/set-permission";
 import { say } from "../../../support/session";
@@ -49,13 +49,13 @@ describe("a permission that is typed", () => {
       assert.match(problem(typed), /neither/);
   });
 
-  it("stays within what HDFS knows", () => {
+  it("stays within what HDFS knows", async () => {
     const clause = fc.tuple(
       fc.stringMatching(/^[ugoa]{0,3}$/),
       fc.constantFrom("+", "-", "="),
       fc.stringMatching(/^[rwxXt]{1,4}$/),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         clause,
         fc.integer({ min: 0, max: 0o1777 }),

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { DataNode } from "../../../../src/systems/hdfs/health/readings";
 import { blocks, dataNode, holding, judgedData } from "./cluster";
 import { alarmsOf, rulesOf } from "./verdicts";
@@ -91,7 +91,7 @@ describe("how many DataNodes may fail", () => {
       });
     let known = 0;
     await fc.assert(
-      fc.asyncProperty(clusters, async ({ all, wanted, placed, stale, dead }) => {
+      fc.property(clusters, async ({ all, wanted, placed, stale, dead }) => {
         const counted = placed.map((nodes) => nodes.filter((node) => !dead.includes(node)));
         const readable = counted.map((nodes) => nodes.filter((node) => !stale.includes(node)));
         const low = counted.filter(({ length }) => length < wanted);

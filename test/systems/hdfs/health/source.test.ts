@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { IncomingMessage } from "node:http";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parseHeartbeats, parseJournalNodes } from "../../../../src/systems/hdfs/health/read/parse";
 import { healthOf } from "../../../support/health";
 import { eventually } from "../../../workbench/eventually";
@@ -138,7 +138,7 @@ describe("the health source of HDFS", () => {
     const states = new Set<string>();
     await withSession({ url: fake.url }, PATIENT, (session) =>
       fc.assert(
-        fc.asyncProperty(fc.dictionary(fc.constantFrom(...Object.keys(good)), value, { maxKeys: 2 }), async (odd) => {
+        fc.property(fc.dictionary(fc.constantFrom(...Object.keys(good)), value, { maxKeys: 2 }), async (odd) => {
           beans = { ...good, ...odd };
           const health = await healthOf(session);
           assert.doesNotMatch(health.summary, /NaN|undefined/);
@@ -174,10 +174,10 @@ describe("the reports of Hadoop", () => {
     assert.deepEqual(parseHeartbeats('[{"NamenodeAddress":"nn:8020","LastHeartbeat":"0"}]'), []);
   });
 
-  it("are parsed without an exception, whatever their text", () => {
+  it("are parsed without an exception, whatever their text", async () => {
     const piece = fc.constantFrom("a:1", ", ", "\n", " (Written txid ", "1", " (", " txns", ":", "[", "]", "99999");
     const words = fc.array(piece).map((pieces) => pieces.join(""));
-    fc.assert(
+    await fc.assert(
       fc.property(words, words, (list, stream) => {
         const nodes = parseJournalNodes(JSON.stringify([{ manager: `QJM to [${list}]`, stream }]));
         for (const { address } of nodes) assert.ok(address.port >= 1 && address.port <= 65_535);

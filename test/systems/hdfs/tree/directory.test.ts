@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { mock } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { root } from "../../../../src/core/address";
 import { type Call, startCall } from "../../../../src/systems/hdfs/client/call";
 import type { ListingCursor } from "../../../../src/systems/hdfs/client/listing";
@@ -16,7 +16,7 @@ const names = fc.uniqueArray(name, { maxLength: 60 });
 describe("the pages of a directory", () => {
   it("hold every entry once, in order, with the exact number left, whatever the sizes of pages", async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         names,
         fc.integer({ min: 1, max: 20 }),
         fc.array(fc.integer({ min: 1, max: 25 }), { minLength: 1 }),
@@ -74,8 +74,8 @@ describe("the pages of a directory", () => {
     assert.equal(lister.asked, 4, "the first page is always looked at anew");
   });
 
-  it("keeps a name in a cursor as it is", () => {
-    fc.assert(
+  it("keeps a name in a cursor as it is", async () => {
+    await fc.assert(
       fc.property(fc.nat(), name, (index, last) => {
         assert.deepEqual(parseCursor(formatCursor({ index, name: last })), { index, name: last });
       }),

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { Socket } from "node:net";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Failure } from "../../../../src/core/failure";
 import { text } from "../../../../src/core/text";
 import { brokerAt, connectionFailure } from "../../../../src/systems/kafka/client/failures";
@@ -134,9 +134,9 @@ describe("messages on a socket", () => {
     return Buffer.concat([head, body]);
   };
 
-  it("arrive whole, however they are cut", () => {
+  it("arrive whole, however they are cut", async () => {
     const bodies = fc.array(fc.uint8Array({ minLength: 4, maxLength: 40 }), { maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(bodies, fc.array(fc.integer({ min: 1, max: 30 }), { minLength: 1 }), (list, cuts) => {
         const whole = Buffer.concat(list.map(messageOf));
         const { socket, reasons, messages } = framed();

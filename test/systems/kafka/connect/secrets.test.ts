@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { generateKeyPairSync } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parseConnector } from "../../../../src/systems/kafka/connect/connector";
 import { ConnectorSecrets } from "../../../../src/systems/kafka/connect/secrets";
 
@@ -83,7 +83,7 @@ describe("the secrets of a connector", () => {
     assert.equal(secrets.mask("one and two"), "••• and •••");
   });
 
-  it("never survive in a parsed connector, whatever else it has", () => {
+  it("never survive in a parsed connector, whatever else it has", async () => {
     const property = fc.property(
       fc.string({ unit: fc.constantFrom(...'a%"\\\n é\ud800') }),
       fc.string(),
@@ -102,6 +102,6 @@ describe("the secrets of a connector", () => {
         }
       },
     );
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
   });
 });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { inSlices } from "../../../../src/core/deadline";
 import { Failure, type FailureCode } from "../../../../src/core/failure";
 import { verbatim } from "../../../../src/core/text";
@@ -31,33 +31,28 @@ describe("the health of Kafka's partitions", () => {
       );
     const topics = fc.array(fc.array(partition, { minLength: 1, maxLength: 3 }), { minLength: 1, maxLength: 2 });
     const sets = Array.from({ length: 16 }, (_, bits) => brokers.filter((id) => bits & (1 << (id - 1))));
-    const property = fc.asyncProperty(
-      topics,
-      fc.integer({ min: 1, max: 3 }),
-      fc.boolean(),
-      async (all, min, capsMinIsr) => {
-        const breaks = (dead: readonly number[]) =>
-          all
-            .flat()
-            .some(
-              ({ replicas, inSync }) =>
-                inSync.filter((id) => !dead.includes(id)).length < (capsMinIsr ? Math.min(min, replicas.length) : min),
-            );
-        const base = readings(
-          brokers,
-          all.map((partitions, n) => topic(`t${n}`, partitions)),
-          min,
-        );
-        const { state, tolerates, critical } = await judge(base, {
-          capsMinIsr,
-          controllers: { is: "zookeeper", controller: 1 },
-        });
-        assert.equal(state === "unavailable", breaks([]));
-        if (breaks([])) return;
-        assert.equal(tolerates, Math.min(...sets.filter(breaks).map(({ length }) => length)) - 1);
-        assert.deepEqual(critical, brokers.filter((id) => breaks([id])).map(String));
-      },
-    );
+    const property = fc.property(topics, fc.integer({ min: 1, max: 3 }), fc.boolean(), async (all, min, capsMinIsr) => {
+      const breaks = (dead: readonly number[]) =>
+        all
+          .flat()
+          .some(
+            ({ replicas, inSync }) =>
+              inSync.filter((id) => !dead.includes(id)).length < (capsMinIsr ? Math.min(min, replicas.length) : min),
+          );
+      const base = readings(
+        brokers,
+        all.map((partitions, n) => topic(`t${n}`, partitions)),
+        min,
+      );
+      const { state, tolerates, critical } = await judge(base, {
+        capsMinIsr,
+        controllers: { is: "zookeeper", controller: 1 },
+      });
+      assert.equal(state === "unavailable", breaks([]));
+      if (breaks([])) return;
+      assert.equal(tolerates, Math.min(...sets.filter(breaks).map(({ length }) => length)) - 1);
+      assert.deepEqual(critical, brokers.filter((id) => breaks([id])).map(String));
+    });
     await fc.assert(property, { seed: 28, numRuns: 300 });
   });
 

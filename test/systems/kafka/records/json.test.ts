@@ -1,21 +1,21 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isJsonDocument, type Json, Raw, writeBytes, writeJson } from "../../../../src/systems/kafka/records/json";
 
 /** What stands in JSON apart from the spaces between its tokens. */
 const tokens = (json: string): string => (json.match(/"(?:[^"\\]|\\.)*"|[^\s"]+/g) ?? []).join("").replace(/\s/g, " ");
 
 describe("documents in JSON", () => {
-  it("mean what they were written from", () => {
-    fc.assert(
+  it("mean what they were written from", async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         assert.deepEqual(JSON.parse(writeJson(value as Json)), JSON.parse(JSON.stringify(value)));
       }),
     );
   });
 
-  it("keep every token of what they embed", () => {
-    fc.assert(
+  it("keep every token of what they embed", async () => {
+    await fc.assert(
       fc.property(fc.json(), (json) => {
         const written = writeJson({ value: new Raw(json) });
         assert.equal(tokens(written), tokens(`{"value":${json}}`));
@@ -75,8 +75,8 @@ describe("keys and values in documents", () => {
       assert.equal(written(id), `{\n  "id": ${id}\n}`);
   });
 
-  it("come back from a document byte for byte", () => {
-    fc.assert(
+  it("come back from a document byte for byte", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
         const { json, format } = writeBytes(bytes);
         const read: unknown = JSON.parse(writeJson(json));

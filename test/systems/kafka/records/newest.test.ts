@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Entry, LogReader, Piece } from "../../../../src/systems/kafka/client/records/log";
 import { newest } from "../../../../src/systems/kafka/records/newest";
 
@@ -89,7 +89,7 @@ const models = fc
 
 describe("the newest records", () => {
   it("are all there, once and in order, for any gaps, sizes and pages", async () => {
-    const check = fc.asyncProperty(models, fc.integer({ min: 1, max: 30 }), async (model, limit) => {
+    const check = fc.property(models, fc.integer({ min: 1, max: 30 }), async (model, limit) => {
       const { offsets } = await pages(model, limit);
       assert.deepEqual(offsets, wanted(model));
     });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { encodeUtf8 } from "../../../../src/core/bytes";
 import type { SearchFilter, SearchRequest, SearchStep } from "../../../../src/core/contract/search";
 import { verbatim } from "../../../../src/core/text";
@@ -82,7 +82,7 @@ const searches = fc.record({
 
 describe("the coverage of a Kafka search", () => {
   it("counts each undecided record and each corrupt offset once", async () => {
-    const property = fc.asyncProperty(searches, async ({ partitions, limit, mode, timeout }) => {
+    const property = fc.property(searches, async ({ partitions, limit, mode, timeout }) => {
       const cluster = Object.assign(new MemoryCluster({ t: partitions.map(logOf) }), { timeout });
       const { hits, run } = searchIn(cluster, { limit, ...mode });
       if (mode.follow) await run();
@@ -111,7 +111,7 @@ describe("the coverage of a Kafka search", () => {
       fetch: fc.integer({ min: 1, max: 4 }),
       offset: fc.bigInt(1n, 20n),
     });
-    const property = fc.asyncProperty(searches, faults, async ({ partitions, limit, mode, timeout }, fault) => {
+    const property = fc.property(searches, faults, async ({ partitions, limit, mode, timeout }, fault) => {
       const logs = partitions.map(logOf);
       const cluster = Object.assign(new MemoryCluster({ t: logs }), { timeout });
       const { kind, fetch, offset } = fault;

@@ -1,7 +1,7 @@
 // @needs nothing @gate
 
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { SearchRequest, SearchSource } from "../../../../src/core/contract/search";
 import { compileFilter } from "../../../../src/features/search/filter";
 import { RunningSearch } from "../../../../src/features/search/running-search";
@@ -54,7 +54,7 @@ describe("the order of a Kafka search", () => {
       limit: fc.constantFrom(1, 7, 200),
       isSorted: fc.boolean(),
     });
-    const property = fc.asyncProperty(searches, async ({ records, batchSize, order, text, limit, isSorted }) => {
+    const property = fc.property(searches, async ({ records, batchSize, order, text, limit, isSorted }) => {
       const timed = records.map((one, index) => ({ ...one, time: isSorted ? index : index + one.skew }));
       const logs = repeat(4, (index) => {
         const own = timed.filter(({ partition }) => partition === index);

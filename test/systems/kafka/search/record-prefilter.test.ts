@@ -1,7 +1,7 @@
 // @needs nothing
 
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { encodeUtf8 } from "../../../../src/core/bytes";
 import type { SearchFilter, SearchQuery } from "../../../../src/core/contract/search";
 import { createDecoder } from "../../../../src/decoders/decode";
@@ -66,7 +66,7 @@ function candidatesOf(batch: RecordBatch, filter: SearchFilter): number[] {
 describe("the records that a search stops at", () => {
   it("are all that match, and few others of plain text", async () => {
     const lists = fc.array(record, { minLength: 1, maxLength: 8 });
-    const property = fc.asyncProperty(lists, query, async (list, wanted) => {
+    const property = fc.property(lists, query, async (list, wanted) => {
       const [batch] = readBatches(batchOf(list.map((one, index) => ({ ...one, offset: BigInt(index) }))));
       assert.ok(batch);
       const filter = compileFilter(wanted);
@@ -108,12 +108,12 @@ describe("the records that a search stops at", () => {
     }
   });
 
-  it("end in one way for any bytes", () => {
+  it("end in one way for any bytes", async () => {
     const filter = compileFilter({ text: "é" });
     const property = fc.property(fc.uint8Array({ maxLength: 60 }), fc.integer({ min: 1, max: 9 }), (some, count) => {
       for (const batch of readBatches(batchOf([], { count, lastOffset: 99n, pack: () => some })))
         candidatesOf(batch, filter);
     });
-    fc.assert(property, { numRuns: 5_000 });
+    await fc.assert(property, { numRuns: 5_000 });
   });
 });

@@ -1,7 +1,7 @@
 // @needs nothing @gate
 
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { encodeUtf8 } from "../../../../src/core/bytes";
 import type { SchemaRegistry } from "../../../../src/core/contract/decoding";
 import type { SearchQuery, SearchRequest } from "../../../../src/core/contract/search";
@@ -102,34 +102,30 @@ describe("a search through the records of Kafka", () => {
       from: fc.option(fc.integer({ min: 0, max: 55 }), { nil: undefined }),
       to: fc.option(fc.integer({ min: 0, max: 55 }), { nil: undefined }),
     });
-    const property = fc.asyncProperty(
-      fc.array(model, { minLength: 1, maxLength: 3 }),
-      choices,
-      async (models, chosen) => {
-        const partitions = models.map(written);
-        const cluster = new MemoryCluster({ orders: partitions.map(({ log }) => log) });
-        const { order, limit, from, to } = chosen;
-        const wanted = request(
-          { text: "needle" },
-          {
-            order: order as "newest",
-            limit,
-            ...(from === undefined ? {} : { from: { time: from } }),
-            ...(to === undefined ? {} : { to: { time: to } }),
-          },
-        );
-        const { hits, last, steps } = await searchAll(searchOf(cluster), ["topics", "orders"], wanted);
-        const expected = partitions.flatMap(({ records }, partition) =>
-          records
-            .filter(({ text, time }) => /needle/i.test(text) && time >= (from ?? 0) && time < (to ?? 99))
-            .map(({ offset }) => `orders/${partition}/${offset}`),
-        );
-        assert.deepEqual([...hits].sort(), expected.sort());
-        assert.equal(last.state, "complete");
-        assert.ok(steps.every((step) => step.hits.length <= limit));
-        for (const { from: first, to: end, of } of last.searched) assert.equal(end - first, of);
-      },
-    );
+    const property = fc.property(fc.array(model, { minLength: 1, maxLength: 3 }), choices, async (models, chosen) => {
+      const partitions = models.map(written);
+      const cluster = new MemoryCluster({ orders: partitions.map(({ log }) => log) });
+      const { order, limit, from, to } = chosen;
+      const wanted = request(
+        { text: "needle" },
+        {
+          order: order as "newest",
+          limit,
+          ...(from === undefined ? {} : { from: { time: from } }),
+          ...(to === undefined ? {} : { to: { time: to } }),
+        },
+      );
+      const { hits, last, steps } = await searchAll(searchOf(cluster), ["topics", "orders"], wanted);
+      const expected = partitions.flatMap(({ records }, partition) =>
+        records
+          .filter(({ text, time }) => /needle/i.test(text) && time >= (from ?? 0) && time < (to ?? 99))
+          .map(({ offset }) => `orders/${partition}/${offset}`),
+      );
+      assert.deepEqual([...hits].sort(), expected.sort());
+      assert.equal(last.state, "complete");
+      assert.ok(steps.every((step) => step.hits.length <= limit));
+      for (const { from: first, to: end, of } of last.searched) assert.equal(end - first, of);
+    });
     await fc.assert(property, { numRuns: 300 });
   });
 

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { escapeJson } from "../../../../src/cli/output/messages";
 import { type Address, formatAddress } from "../../../../src/core/address";
 import { shown } from "../../../../src/core/bytes";
@@ -117,7 +117,7 @@ describe("the shortcuts of a Kafka search", () => {
     it(`give the hits, groups and gaps of decoding each record in ${format}`, async () => {
       /** the records that the filter was spared */
       const spared = { text: 0, expression: 0, where: 0, count: 0 };
-      const property = fc.asyncProperty(fc.oneof(...samples.map(drawCase)), async ({ schema, values, query, path }) => {
+      const property = fc.property(fc.oneof(...samples.map(drawCase)), async ({ schema, values, query, path }) => {
         const registered = { ...schema, id: 7, subjects: [{ subject: "t-value", version: 1 }], references: new Map() };
         const registry: SchemaRegistry = { schema: async () => registered };
         const cluster = new MemoryCluster({
@@ -195,7 +195,7 @@ describe("the shortcuts of a Kafka search", () => {
     const writer = new JsonWriter((one) => escapeJson(JSON.stringify(one)));
     let direct = 0;
     const logs = fc.array(fc.array(record, { minLength: 1 }), { minLength: 1, maxLength: 3 });
-    const property = fc.asyncProperty(
+    const property = fc.property(
       logs,
       fc.constantFrom("newest", "oldest"),
       fc.boolean(),

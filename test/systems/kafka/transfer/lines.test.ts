@@ -1,7 +1,7 @@
 // @needs nothing @gate
 
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isFailure } from "../../../../src/core/failure";
 import { JsonWriter } from "../../../../src/core/json/json-writer";
 import { parseKcatLine } from "../../../../src/systems/kafka/transfer/files/kcat-file";
@@ -75,8 +75,8 @@ for (const [name, write, parse] of [
   ["kcat", writeKcat, parseKcatLine],
 ] as const)
   describe(`a record line of ${name}`, () => {
-    it("gives its record", () => {
-      fc.assert(
+    it("gives its record", async () => {
+      await fc.assert(
         fc.property(records, (record) => {
           const line = { number: 1, bytes: write(record) };
           const expected = toPlain({ ...record, line: 1 });
@@ -86,9 +86,9 @@ for (const [name, write, parse] of [
       );
     });
 
-    it("is read, or refused with a failure, after an edit", () => {
+    it("is read, or refused with a failure, after an edit", async () => {
       const insertions = fc.constantFrom("", "\\u00e9", ...'"\\,[]{}0-.e \t\xff');
-      fc.assert(
+      await fc.assert(
         fc.property(
           records,
           fc.noBias(fc.nat()),

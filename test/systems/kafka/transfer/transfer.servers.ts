@@ -4,11 +4,12 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { freePort } from "../../../../dev/servers/process";
 import { servers } from "../../../../dev/servers/shared";
 import { planned, told } from "../../../support/editor";
 import { eventually } from "../../../support/eventually";
+import { sample } from "../../../support/sample";
 import { apply, Editor, toExport } from "../edits/editor";
 import { countKeyPlaces, Librdkafka } from "../librdkafka";
 import { at } from "../opened";
@@ -60,7 +61,7 @@ describe("export and import of records", () => {
 
   it("keeps all that librdkafka wrote", async () => {
     const [source, target] = [await newTopic("source", 3, ANY_TIME), await newTopic("target", 3, ANY_TIME)];
-    const records = fc.sample(record, { numRuns: 200, seed: 7 });
+    const records = sample(record, { numRuns: 200, seed: 7 });
     await client.write(source, records);
     const content = await editor.export({ places: [at("topics", source)] });
     assert.match(content, /"complete":true,"items":200/);

@@ -1,7 +1,7 @@
 // @needs nothing @gate
 
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { shown } from "../../../../src/core/bytes";
 import { inSlices } from "../../../../src/core/deadline";
 import { matcher } from "../../../../src/core/names/matcher";
@@ -51,7 +51,7 @@ async function levelOf(names: Names, prefix: Uint8Array, delimiter: Uint8Array) 
 describe("walkLevel", () => {
   it("finds what is directly below a prefix, for any names and any delimiter", async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(someName, { maxLength: 80 }),
         fc.option(fc.nat(79)),
         fc.nat(4),
@@ -79,7 +79,7 @@ describe("filterNames", () => {
   it("leaves the names that match as they are shown", async () => {
     const filters = fc.constantFrom("a", "AB", "*:a", "a?b*", "\\xff", "{", "zzz");
     await fc.assert(
-      fc.asyncProperty(fc.array(someName, { maxLength: 60 }), filters, async (list, filter) => {
+      fc.property(fc.array(someName, { maxLength: 60 }), filters, async (list, filter) => {
         const names = await namesOf(list);
         const { arena, order } = await inSlices(filterNames(names, filter), NEVER);
         const wanted = sortedSet(list).filter((name) => matcher(filter)(shown(name)));

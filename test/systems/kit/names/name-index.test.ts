@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { BLOCK_SIZE } from "../../../../src/systems/kit/names/arena";
 import { NameIndex } from "../../../../src/systems/kit/names/name-index";
 import { NEVER } from "../../../support/session";
@@ -10,7 +10,7 @@ const namesIn = (index: NameIndex): string[] => Array.from(index.order, (positio
 describe("NameIndex", () => {
   it("holds each name once, sorted by its bytes, whenever it is settled", async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.array(someName, { maxLength: 60 }), { maxLength: 5 }), async (steps) => {
+      fc.property(fc.array(fc.array(someName, { maxLength: 60 }), { maxLength: 5 }), async (steps) => {
         const index = new NameIndex();
         const taken: Uint8Array[] = [];
         for (const step of steps) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { encodeUtf8 } from "../../../../src/core/bytes";
 import type { Source } from "../../../../src/systems/kit/names/scanner";
 

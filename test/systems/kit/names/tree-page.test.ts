@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { child, formatAddress, root } from "../../../../src/core/address";
 import type { Gap } from "../../../../src/core/contract/coverage";
 import type { Page, PageRequest } from "../../../../src/core/contract/system";
@@ -96,26 +96,20 @@ describe("the pages of keys in a tree", () => {
     const writes = fc.array(someKeys, { minLength: 1, maxLength: 3 });
     const filters = fc.constantFrom(undefined, "1", "1:a");
     await fc.assert(
-      fc.asyncProperty(
-        someKeys,
-        writes,
-        fc.integer({ min: 2, max: 6 }),
-        filters,
-        async (own, others, limit, filter) => {
-          const pages: Page[] = [];
-          do {
-            const keys = [...own, ...(others[pages.length % others.length] ?? [])];
-            pages.push(await list(keys, "", { cursor: pages.at(-1)?.next, limit, filter }));
-          } while (pages.at(-1)?.next !== undefined);
-          const nodes = pages.flatMap((page) => page.nodes);
-          for (const key of own.filter((one) => one.includes(filter ?? ""))) {
-            const rows = nodes.filter(({ expandable, label }) =>
-              expandable ? key.startsWith(label) : label === (key || '""'),
-            );
-            assert.equal(rows.length, 1, key);
-          }
-        },
-      ),
+      fc.property(someKeys, writes, fc.integer({ min: 2, max: 6 }), filters, async (own, others, limit, filter) => {
+        const pages: Page[] = [];
+        do {
+          const keys = [...own, ...(others[pages.length % others.length] ?? [])];
+          pages.push(await list(keys, "", { cursor: pages.at(-1)?.next, limit, filter }));
+        } while (pages.at(-1)?.next !== undefined);
+        const nodes = pages.flatMap((page) => page.nodes);
+        for (const key of own.filter((one) => one.includes(filter ?? ""))) {
+          const rows = nodes.filter(({ expandable, label }) =>
+            expandable ? key.startsWith(label) : label === (key || '""'),
+          );
+          assert.equal(rows.length, 1, key);
+        }
+      }),
       { numRuns: 60 },
     );
   });

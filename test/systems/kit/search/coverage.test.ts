@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { brotliCompressSync, gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Address, child, root } from "../../../../src/core/address";
 import type { SearchQuery } from "../../../../src/core/contract/search";
 import type { Node } from "../../../../src/core/contract/system";
@@ -165,7 +165,7 @@ describe("the coverage of a search through names and contents", () => {
     });
     const data = fc.array(fc.record({ values: fc.array(value, { maxLength: 6 }), fault }), { maxLength: 4 });
     const isLost = (one: Pick<Entry, "fault">) => one.fault !== undefined && one.fault !== "timeout";
-    const property = fc.asyncProperty(data, queries, sizes, async (folders, query, { limit, ...store }) => {
+    const property = fc.property(data, queries, sizes, async (folders, query, { limit, ...store }) => {
       const expected: string[] = [];
       let skipped = folders.filter(isLost).length;
       const entries = folders.map((folder, outer) => ({

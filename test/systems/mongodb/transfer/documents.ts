@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { BSON } from "mongodb";
 
 const string = fc.oneof(fc.string({ unit: "binary" }), fc.string());

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { BSON } from "mongodb";
 import { hasCode } from "../../../../src/core/failure";
 import { ExtendedJsonReader } from "../../../../src/systems/mongodb/transfer/extended-json";
@@ -15,16 +15,16 @@ describe("the lines of a MongoDB export", () => {
   const canonical = (document: BSON.Document, indent = 0) =>
     BSON.EJSON.stringify(document, undefined, indent, { relaxed: false });
 
-  it("read the driver's canonical JSON as the driver's bytes", () => {
-    fc.assert(
+  it("read the driver's canonical JSON as the driver's bytes", async () => {
+    await fc.assert(
       fc.property(anyDocument, fc.nat(2), (document, indent) =>
         assert.deepEqual(read(canonical(document, indent)), serialize(document)),
       ),
     );
   });
 
-  it("are JSON, except for the old binary subtype, and keep each byte", () => {
-    fc.assert(
+  it("are JSON, except for the old binary subtype, and keep each byte", async () => {
+    await fc.assert(
       fc.property(anyDocument, (value) => {
         const document = serialize(value);
         const line = writer.format(document);
@@ -49,7 +49,7 @@ describe("the lines of a MongoDB export", () => {
     }
   });
 
-  it("refuse what is not JSON, and values that do not fit their type", () => {
+  it("refuse what is not JSON, and values that do not fit their type", async () => {
     const values = [
       "01",
       "1,",
@@ -63,7 +63,7 @@ describe("the lines of a MongoDB export", () => {
       "[".repeat(100_000),
     ];
     for (const value of values) assert.throws(() => read(`{"a":${value}}`), { code: "invalid" }, value);
-    fc.assert(
+    await fc.assert(
       fc.property(anyDocument, fc.nat(), fc.nat(255), (document, at, byte) => {
         const json = Buffer.from(canonical(document));
         json[at % json.length] = byte;

@@ -2,7 +2,6 @@
 
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import fc from "fast-check";
 import { BSON, MongoClient } from "mongodb";
 import type { OwnNeighbour } from "../../../../dev/servers/neighbours/neighbour";
 import { child, root } from "../../../../src/core/address";
@@ -18,6 +17,7 @@ import { CutProxy } from "../../../support/cut-proxy";
 import { planned, told } from "../../../support/editor";
 import { applyPlan, useExportFiles } from "../../../support/export-files";
 import { reuseServer } from "../../../support/reused-servers";
+import { sample } from "../../../support/sample";
 import { NEVER } from "../../../support/session";
 import { describeMongodb } from "../own-server";
 import { anyDocument } from "./documents";
@@ -40,10 +40,8 @@ describeMongodb("exports, imports and checkpoints of a real MongoDB", () => {
     planImport(observer, at(path, profile), typeof input === "string" ? await toInput(input) : input, options, NEVER);
   const run = async (...args: Parameters<typeof plan>) => told(await applyPlan(plan(...args)));
   const lines = (...documents: readonly object[]) => documents.map((one) => BSON.EJSON.stringify(one)).join("\n");
-  const sample = (seed: number, numRuns: number) =>
-    fc
-      .sample(anyDocument, { seed, numRuns })
-      .map((fields, index) => ({ _id: index % 2 ? index : `${index}`, ...fields }));
+  const sampleDocuments = (seed: number, numRuns: number) =>
+    sample(anyDocument, { seed, numRuns }).map((fields, index) => ({ _id: index % 2 ? index : `${index}`, ...fields }));
 
   before(async () => {
     server = await reuseServer("mongodb");
@@ -68,9 +66,9 @@ describeMongodb("exports, imports and checkpoints of a real MongoDB", () => {
   });
 
   it("copies a database byte for byte, and skips or replaces what exists", async () => {
-    await collection("from/a").insertMany(sample(1, 1_200));
+    await collection("from/a").insertMany(sampleDocuments(1, 1_200));
     await collection("from/b").insertOne({ _id: "", query: { $date: "no date" } });
-    await collection("to/a").insertMany(sample(2, 200).map((one) => ({ ...one, isOld: true })));
+    await collection("to/a").insertMany(sampleDocuments(2, 200).map((one) => ({ ...one, isOld: true })));
     const input = await save({ places: [at("from", "read"), at("from/a/1", "read")] });
     await assert.rejects(plan("to/a", input), /several collections/);
     await assert.rejects(plan("to", input, {}, "read"), { code: "forbidden" });
@@ -241,7 +239,7 @@ describeMongodb("exports, imports and checkpoints of a real MongoDB", () => {
     });
 
   it("never calls a cut export complete", async () => {
-    await collection("cut/read").insertMany(sample(5, 3));
+    await collection("cut/read").insertMany(sampleDocuments(5, 3));
     await proxy.atEachStep(async (arm) => {
       arm();
       const input = await save({ places: [at("cut/read", "cut")] }).catch(() => assert.ok(proxy.isCut));

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { inSlices } from "../../../../src/core/deadline";
 import { Failure } from "../../../../src/core/failure";
 import { verbatim } from "../../../../src/core/text";
@@ -180,7 +180,7 @@ describe("the health of RabbitMQ", () => {
     const keys = ["name", "type", "running", "node", "leader", "members", "online", "slave_nodes", "partitions"];
     const rows = fc.array(fc.dictionary(fc.constantFrom(...keys), value), { maxLength: 5 });
     return fc.assert(
-      fc.asyncProperty(rows, rows, async (nodes, queues) => {
+      fc.property(rows, rows, async (nodes, queues) => {
         const { quorums, summary } = await judge([up(A), ...nodes], queues);
         assert.doesNotMatch(summary, /NaN|Infinity/);
         for (const { leader, members } of quorums)
@@ -240,7 +240,7 @@ describe("a JSON array that is parsed in batches", () => {
       .chain((one) => fc.constantFrom(JSON.stringify(one), `\n${JSON.stringify(one, undefined, 1)} `));
     const damaged = fc.array(fc.constantFrom(...'[]{},"\\ 1', '"a"')).map((parts) => `[${parts.join("")}]`);
     return fc.assert(
-      fc.asyncProperty(fc.oneof(valid, damaged, fc.json()), fc.nat(20), async (json, batch) => {
+      fc.property(fc.oneof(valid, damaged, fc.json()), fc.nat(20), async (json, batch) => {
         assert.deepEqual(
           await inSlices(
             parseArray(Buffer.from(json), (item) => item, batch),

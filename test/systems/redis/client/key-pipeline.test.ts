@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ByteList } from "../../../../src/systems/kit/names/byte-list";
 import { KeyPipeline } from "../../../../src/systems/redis/client/key-pipeline";
 
@@ -18,7 +18,7 @@ describe("one command for many keys", () => {
     );
   });
 
-  it("reads its replies in whatever pieces they come", () => {
+  it("reads its replies in whatever pieces they come", async () => {
     const reply = fc.oneof(
       fc
         .string({ unit: fc.constantFrom(..."a$-\r\n\xff") })
@@ -42,7 +42,7 @@ describe("one command for many keys", () => {
         );
       },
     );
-    fc.assert(property, { seed: 1042 });
+    await fc.assert(property, { seed: 1042 });
   });
 
   it("rejects other replies", () => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isFailure } from "../../../../src/core/failure";
 import { ErrorResponse, MixedPipeline, Oversized } from "../../../../src/systems/redis/client/mixed-pipeline";
 
@@ -42,9 +42,9 @@ describe("a pipeline of different commands", () => {
     for (const size of [1, 7, 100]) assert.deepEqual(parse(written, 5, size, { maxResponse: 10, room: 15 }), expected);
   });
 
-  it("throws nothing but failures", () => {
+  it("throws nothing but failures", async () => {
     const piece = fc.constantFrom("*", "$", ":", "-", "+", "1", "0", "99999999999", "\r\n", "*1\r\n", "x");
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { size: "medium" }), fc.integer({ min: 1, max: 9 }), (pieces, size) => {
         try {
           parse(pieces.join(""), 3, size);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { PackedScan, ScanReply } from "../../../../src/systems/redis/client/scan-reply";
 import { TimedScanReply } from "../../../../src/systems/redis/client/timed-scan-reply";
 
@@ -23,9 +23,9 @@ function read(answer: Buffer, size: number) {
 }
 
 describe("an answer of SCAN", () => {
-  it("is read as it was written, in whatever pieces it comes", () => {
+  it("is read as it was written, in whatever pieces it comes", async () => {
     const names = fc.array(fc.uint8Array({ maxLength: 40 }), { maxLength: 30 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }),
         names,

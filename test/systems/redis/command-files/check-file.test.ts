@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Deployment } from "../../../../src/systems/redis/client/deployment";
 import { checkFile } from "../../../../src/systems/redis/command-files/check-file";
 import { readCommands } from "../../../../src/systems/redis/command-files/command-reader";
@@ -45,7 +45,7 @@ describe("a file of Redis commands", () => {
     const word = fc.string({ unit: fc.constantFrom(...'a\r\n\0\xff*$1 "') });
     const commands = fc.array(fc.array(word, { minLength: 1 }));
     return fc.assert(
-      fc.asyncProperty(commands, fc.integer({ min: 1, max: 50 }), async (all, chunkBytes) => {
+      fc.property(commands, fc.integer({ min: 1, max: 50 }), async (all, chunkBytes) => {
         const expected = all.map((words, at) => [`${toResp(all.slice(0, at))}`.split("\n").length, ...words]);
         assert.deepEqual(await read(toResp(all), chunkBytes), expected);
       }),

@@ -3,13 +3,14 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Redis } from "ioredis";
 import { redisCli } from "../../../../dev/servers/redis";
 import { isFailure } from "../../../../src/core/failure";
 import { checkFile } from "../../../../src/systems/redis/command-files/check-file";
 import { splitLine } from "../../../../src/systems/redis/command-files/split-line";
 import { CutProxy } from "../../../support/cut-proxy";
+import { sample } from "../../../support/sample";
 import { NEVER } from "../../../support/session";
 import { Editor, planned, told } from "../edits/editing";
 import { joinCluster } from "../join-cluster";
@@ -84,7 +85,7 @@ describe("importing a file of Redis commands", () => {
 
   it("splits and refuses random lines as redis-cli does", async () => {
     const unit = fc.constantFrom(...`""''\\\\  \t\v\f\rabnx4é#`, "\\x4a", '" ', "' ");
-    const tails = fc.sample(fc.string({ unit }), { seed: 1, numRuns: 2_000 });
+    const tails = sample(fc.string({ unit }), { seed: 1, numRuns: 2_000 });
     const lines = tails.map((tail, n) => `RPUSH k${n} first ${tail}`);
     await runCli(lines.join("\n"));
     const valid = lines.filter((line) => Array.isArray(splitLine(line)));
@@ -118,7 +119,7 @@ describe("importing a file of Redis commands", () => {
         .map((words) => words.join(" "));
     const scripts = families
       .map((own) => fc.array(fc.oneof(...[...own, ...own, ...common].map(toLine)), { minLength: 1, maxLength: 5 }))
-      .flatMap((script) => fc.sample(script, { seed: 1, numRuns: 200 }))
+      .flatMap((script) => sample(script, { seed: 1, numRuns: 200 }))
       .map((lines, n) => lines.join("\n").replaceAll("_", " ").replaceAll("@", `k${n}`));
     const responses = (await runCli(scripts.join("\n"), "--no-raw"))
       .split("\n")

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { allowLooking } from "../../../../src/systems/redis/allowed";
 import type { KeyAccess } from "../../../../src/systems/redis/client/deployment";
 import { allowConsole } from "../../../../src/systems/redis/console/connection";
@@ -8,6 +8,7 @@ import { language } from "../../../../src/systems/redis/console/language";
 import { parseLine } from "../../../../src/systems/redis/console/parse-line";
 import { allowConsoleWrites } from "../../../../src/systems/redis/console/write-permit";
 import { KeyReader } from "../../../../src/systems/redis/values/key-reader";
+import { sample } from "../../../support/sample";
 import { NEVER, say } from "../../../support/session";
 import { keyAt } from "../opened";
 
@@ -137,7 +138,7 @@ describe("a line of the Redis console", () => {
       fc.uint8Array(),
       fc.string({ unit }).map((name) => Buffer.from(name)),
     );
-    for (const name of fc.sample(names, { seed: 1, numRuns: 1_000 })) {
+    for (const name of sample(names, { seed: 1, numRuns: 1_000 })) {
       const parsed = parseLine(`GET ${language.quoteKey(keyAt(0, name))}`);
       assert.deepEqual(parsed.kind === "read" && parsed.call.keys, [Buffer.from(name)]);
     }
@@ -146,7 +147,7 @@ describe("a line of the Redis console", () => {
   it("never throws, and has positions inside the line", () => {
     const unit = fc.constantFrom(..." \"'\\é\0", " 2", " -1", " 1e99", " COUNT", " STREAMS", " FIELDS", " k");
     const lines = fc.tuple(fc.constantFrom(...language.commands), fc.string({ unit }), fc.nat());
-    for (const [{ name }, tail, cursor] of fc.sample(lines, { seed: 1, numRuns: 2_000 })) {
+    for (const [{ name }, tail, cursor] of sample(lines, { seed: 1, numRuns: 2_000 })) {
       const line = name + tail;
       const found = language.classify(line);
       assert.ok(found.kind !== "refused" || found.problem.offset + found.problem.length <= line.length, line);

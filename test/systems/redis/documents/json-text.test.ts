@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   listJson,
   MAX_MEMBER_BYTES,
@@ -22,8 +22,8 @@ const someBytes = fc.oneof(
 );
 
 describe("memberJson", () => {
-  it("gives back every byte", () => {
-    fc.assert(
+  it("gives back every byte", async () => {
+    await fc.assert(
       fc.property(someBytes, (bytes) => {
         assert.deepEqual(bytesOfJson(JSON.parse(memberJson(bytes))), Buffer.from(bytes));
       }),
@@ -46,9 +46,9 @@ describe("memberJson", () => {
 });
 
 describe("pairsJson", () => {
-  it("loses no pair and no byte, whatever the names are", () => {
+  it("loses no pair and no byte, whatever the names are", async () => {
     const pair = fc.tuple(someBytes, someBytes);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(pair, { maxLength: 8 }), (pairs) => {
         const json = pairsJson(pairs.map(([name, value]): Pair => [name, memberJson(value)]));
         const parsed: unknown = JSON.parse(json, (_, value) => value);

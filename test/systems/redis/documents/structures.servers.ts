@@ -1,7 +1,7 @@
 // @needs own:redis
 
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Redis } from "ioredis";
 import { createDecoder } from "../../../../src/decoders/decode";
 import { MAX_OFFSETS } from "../../../../src/decoders/values/bits";
@@ -53,7 +53,7 @@ describe("a HyperLogLog or bitmap", () => {
 
   it("has the count of BITCOUNT, and the offsets that SETBIT has set", async () => {
     const offsets = fc.uniqueArray(fc.oneof(fc.nat(40), fc.nat(100_000)), { maxLength: 50 });
-    const property = fc.asyncProperty(offsets, async (set) => {
+    const property = fc.property(offsets, async (set) => {
       const writes = client.pipeline().set("seen", "");
       for (const offset of set) writes.setbit("seen", offset, 1);
       await writes.exec();

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { changes } from "../../../../src/systems/redis/edits/commands";
 import { listJsonChanges } from "../../../../src/systems/redis/edits/json-changes";
 import { allowEdits } from "../../../../src/systems/redis/permits/edits";
@@ -33,7 +33,7 @@ describe("saving a RedisJSON document", () => {
     assert.deepEqual(save("1.5]", "1.5,2]"), [`JSON.SET doc $["scores"] [${DOUBLE},1.5,2]`]);
   });
 
-  it("gives the typed document", () => {
+  it("gives the typed document", async () => {
     const name = fc.constantFrom("a", "b", "c d", "7", 'q"', "");
     const { value } = fc.letrec((tie) => ({
       value: fc.oneof(
@@ -43,7 +43,7 @@ describe("saving a RedisJSON document", () => {
         fc.dictionary(name, tie("value"), { maxKeys: 3, noNullPrototype: true }),
       ),
     }));
-    fc.assert(
+    await fc.assert(
       fc.property(value, value, (before, after) => {
         const top = JSON.parse(JSON.stringify({ $: before }));
         for (const [path, json] of listJsonChanges(JSON.stringify(before), JSON.stringify(after)).paths) {

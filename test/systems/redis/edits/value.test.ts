@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isFailure } from "../../../../src/core/failure";
 import { changes } from "../../../../src/systems/redis/edits/commands";
 import { parseValue, repeatedName, type Value } from "../../../../src/systems/redis/edits/value";
@@ -9,8 +9,8 @@ const bytes = fc.uint8Array({ maxLength: 12 });
 const TYPES = ["string", "hash", "list", "set", "zset", "ReJSON-RL"] as const;
 
 describe("a document that is saved", () => {
-  it("stands for the bytes that it was made of", () => {
-    fc.assert(
+  it("stands for the bytes that it was made of", async () => {
+    await fc.assert(
       fc.property(
         fc.uniqueArray(fc.tuple(bytes, bytes), { minLength: 1, selector: ([name]) => `${name}` }),
         (pairs) => {
@@ -24,7 +24,7 @@ describe("a document that is saved", () => {
         },
       ),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(bytes, { minLength: 1 }), (items) => {
         const value = parseValue("list", Buffer.from(listJson(items.map(memberJson))));
         assert.ok(value.type === "list");
@@ -36,8 +36,8 @@ describe("a document that is saved", () => {
     );
   });
 
-  it("is a value or a failure in words, whatever it holds", () => {
-    fc.assert(
+  it("is a value or a failure in words, whatever it holds", async () => {
+    await fc.assert(
       fc.property(
         fc.constantFrom(...TYPES),
         fc.oneof(

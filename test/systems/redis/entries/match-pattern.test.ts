@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { globber, matcher } from "../../../../src/core/names/matcher";
 import { matchPattern } from "../../../../src/systems/redis/entries/match-pattern";
 
 const accepts = (filter: string, name: string) => globber(Buffer.from(matchPattern(filter)))(Buffer.from(name));
 
 describe("the MATCH pattern of a filter", () => {
-  it("accepts every name that the filter accepts", () => {
+  it("accepts every name that the filter accepts", async () => {
     const character = fc.constantFrom(..."aAbiIİıéÉß订😀[]\\^-*?: ");
     const name = fc.string({ unit: character, minLength: 1, maxLength: 10 });
     let matches = 0;
@@ -18,7 +18,7 @@ describe("the MATCH pattern of a filter", () => {
       assert.ok(accepts(filter, one));
       assert.ok(matchPattern(filter).split("*").length <= 4);
     });
-    fc.assert(property, { seed: 27, numRuns: 5_000 });
+    await fc.assert(property, { seed: 27, numRuns: 5_000 });
     assert.ok(matches > 1_000);
   });
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Failure, isFailure } from "../../../../src/core/failure";
 import { text } from "../../../../src/core/text";
 import { type Reply, replyFailure } from "../../../../src/systems/redis/client/replies";
@@ -383,7 +383,7 @@ describe("the parsers of Redis' health", () => {
 
   it("turn any reply into a result or a failure, and any result into a verdict", () =>
     fc.assert(
-      fc.asyncProperty(reply, async (any) => {
+      fc.property(reply, async (any) => {
         for (const parse of [parseClusterState, parseInstances, parseMaster, parseMasterAddress])
           parsed<unknown>(any, parse);
         const [info, nodes] = [parsed(any, parseInfo), parsed(any, parseClusterNodes)];

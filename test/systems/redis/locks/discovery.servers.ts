@@ -1,7 +1,7 @@
 // @needs own:redis @gate
 
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { DiscoverRequest, Discovery, ScanFilter } from "../../../../src/core/contract/locks";
 import type { Session } from "../../../../src/core/contract/system";
 import { isComplete } from "../../../../src/core/coverage";
@@ -117,7 +117,7 @@ describe("finding locks by their names", () => {
     const piece = fc.constantFrom("a", "b", "c", "*", "?", "[ab]", "[^a]", "[a-c]", "\\*", "-", "]", "[", "^", "\\");
     const name = fc.array(fc.constantFrom("a", "b", "c", "*", "-", "]", "[", "^", "\\"), { maxLength: 6 });
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(piece, { maxLength: 6 }),
         fc.array(name, { minLength: 1, maxLength: 20 }),
         async (p, names) => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { CallFilter } from "../../../../src/systems/redis/locks/feed/call-filter";
 import { ClockOffsets } from "../../../../src/systems/redis/locks/feed/clock-offsets";
 import { LineGrouper } from "../../../../src/systems/redis/locks/feed/line-groups";
@@ -55,8 +55,8 @@ describe("the calls in the lines of MONITOR", () => {
     );
   });
 
-  it("are offered to the sink as if they had been split", () => {
-    fc.assert(
+  it("are offered to the sink as if they had been split", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.oneof(word, fc.constantFrom("nX", ' "NX"', "NX ", '" "NX'))), (args) => {
         const asked: unknown[] = [];
         const filter = new CallFilter(ORIGIN, {

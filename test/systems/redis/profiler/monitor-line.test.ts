@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Backlog } from "../../../../src/systems/redis/profiler/backlog";
 import { ClientNames } from "../../../../src/systems/redis/profiler/client-names";
 import { MAX_LINE_BYTES, splitWords } from "../../../../src/systems/redis/profiler/monitor-line";
@@ -8,13 +8,13 @@ import { MAX_WORD_BYTES, WordCutter } from "../../../../src/systems/redis/profil
 import { print, read, word } from "./printed-lines";
 
 describe("the lines of MONITOR", () => {
-  it("give back any command, however the output is split", () => {
+  it("give back any command, however the output is split", async () => {
     const command = fc.record({
       words: fc.array(word).map((words) => ["set", ...words]),
       client: fc.constantFrom("lua", "10.0.0.1:6000", "[::1]:6000", "unix:/run/a] b.sock"),
       database: fc.nat(1_000),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(command), fc.integer({ min: 1, max: 200 }), (commands, chunkLength) => {
         const output = commands.map(({ words, client, database }) => print(words, client, database)).join("");
         assert.deepEqual(
@@ -31,8 +31,8 @@ describe("the lines of MONITOR", () => {
     );
   });
 
-  it("keep the true beginning of a long command, wherever it is cut", () => {
-    fc.assert(
+  it("keep the true beginning of a long command, wherever it is cut", async () => {
+    await fc.assert(
       fc.property(fc.array(word), fc.nat(60), (rest, room) => {
         const padding = "p".repeat(MAX_LINE_BYTES - print(["set", ""]).length + 2 - room);
         const words = ["set", padding, ...rest];
@@ -48,11 +48,11 @@ describe("the lines of MONITOR", () => {
     );
   });
 
-  it("keep the beginning of each word for a recording", () => {
+  it("keep the beginning of each word for a recording", async () => {
     const cutter = new WordCutter();
     const [many] = read(print(["del", ...Array.from({ length: 1_100 }, () => "k".repeat(1_000))]), 9_999, cutter);
     assert.ok(many?.isCut && splitWords(many).length > 1_000);
-    fc.assert(
+    await fc.assert(
       fc.property(word, fc.array(word), fc.integer({ min: 100, max: 100_000 }), (fill, rest, chunkLength) => {
         const long = "".padEnd(2 * MAX_WORD_BYTES, fill).padEnd(MAX_LINE_BYTES);
         const lines = read(print(["set", long, ...rest]) + print(["ping"]), chunkLength, cutter);

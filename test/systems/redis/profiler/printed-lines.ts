@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type MonitorLine, MonitorReader } from "../../../../src/systems/redis/profiler/monitor-line";
 import type { WordCutter } from "../../../../src/systems/redis/profiler/word-cutter";
 

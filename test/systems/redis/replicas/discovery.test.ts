@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isFailure } from "../../../../src/core/failure";
 import { listReplicas } from "../../../../src/systems/redis/client/cluster-replicas";
 import type { Reply } from "../../../../src/systems/redis/client/replies";
@@ -64,9 +64,9 @@ describe("any response about replication", () => {
     reply: fc.oneof({ maxDepth: 3 }, word, fc.constant(null), fc.array(tie("reply"), { maxLength: 5 })),
   }));
 
-  it("is read, or rejected with a failure", () => {
+  it("is read, or rejected with a failure", async () => {
     const parsers = [replicationInInfo, replicationInRole, (one: Reply) => listReplicas(one, one)];
-    fc.assert(
+    await fc.assert(
       fc.property(reply, fc.constantFrom(...parsers), (one, parse) => {
         try {
           parse(one);

@@ -1,7 +1,7 @@
 // @needs own:redis python
 
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { valkeyProgram } from "../../../../dev/servers/valkey";
 import type { Session } from "../../../../src/core/contract/system";
 import { orFailure } from "../../../../src/core/failure";
@@ -118,7 +118,7 @@ describe("a Redis that refuses commands", () => {
   it("does so if several are refused in different ways", async () => {
     const rule = fc.tuple(fc.constantFrom(...ALLOWED), fc.constantFrom(...refusals));
     await fc.assert(
-      fc.asyncProperty(fc.array(rule, { minLength: 6, maxLength: 25 }), (rules) => assertViews(new Map(rules))),
+      fc.property(fc.array(rule, { minLength: 6, maxLength: 25 }), (rules) => assertViews(new Map(rules))),
       { numRuns: 25, seed: 1, endOnFailure: true },
     );
   });

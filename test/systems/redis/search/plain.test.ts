@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { child, root } from "../../../../src/core/address";
 import type { DocumentPart } from "../../../../src/core/contract/document";
 import type { CollectionType } from "../../../../src/core/contract/entries";
@@ -19,6 +19,7 @@ import { readJsonValue } from "../../../../src/systems/kit/search/json-content";
 import type { Reply } from "../../../../src/systems/redis/client/replies";
 import { encodeReply } from "../../../../src/systems/redis/client/resp";
 import { SmallCollection } from "../../../../src/systems/redis/search/small-collection";
+import { sample } from "../../../support/sample";
 import { NEVER } from "../../../support/session";
 
 const ODD = [
@@ -96,7 +97,7 @@ describe("Redis values of plain text and JSON", () => {
     it(`have the hits and gaps that the decoder gives for a ${type}`, async () => {
       const samples: Pairs[] = [
         ...ODD.flatMap((odd): Pairs[] => [[[odd, "[1]"]], [["b", odd]]]),
-        ...fc.sample(PAIRS, { seed: 5, numRuns: 40 }),
+        ...sample(PAIRS, { seed: 5, numRuns: 40 }),
       ];
       const paths = new Set<string>();
       for (const query of QUERIES) {
@@ -115,7 +116,7 @@ describe("Redis values of plain text and JSON", () => {
       assert.equal(paths.size, 6);
     });
 
-  const STRINGS = ['{"a":{"b":1},"b":1,"score":1}', ...ODD, ...fc.sample(ELEMENT, { seed: 5, numRuns: 60 })];
+  const STRINGS = ['{"a":{"b":1},"b":1,"score":1}', ...ODD, ...sample(ELEMENT, { seed: 5, numRuns: 60 })];
   const toDocument = (value: string) => ({ bytes: Buffer.from(value), source: keyValue(key) });
 
   it("have the hits and gaps that the decoder gives for a string", async () => {

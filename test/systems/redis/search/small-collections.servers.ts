@@ -2,11 +2,12 @@
 
 import assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Redis } from "ioredis";
 import type { SearchHit, SearchQuery, SearchRequest } from "../../../../src/core/contract/search";
 import type { Session } from "../../../../src/core/contract/system";
 import { compileFilter } from "../../../../src/features/search/filter";
+import { sample } from "../../../support/sample";
 import { NEVER, say, using } from "../../../support/session";
 import { database, opened } from "../opened";
 import { type OwnServer, ownServer, writer } from "../own-server";
@@ -80,7 +81,7 @@ describe("small Redis collections in a search", () => {
     Number(new RegExp(`cmdstat_${command}:calls=(\\d+)`).exec(await client.info("commandstats"))?.[1] ?? 0);
 
   it("have the hits, values and gaps of their documents", async () => {
-    const samples = fc.sample(fc.array(fc.tuple(MEMBER, MEMBER), { minLength: 1, maxLength: 4 }), {
+    const samples = sample(fc.array(fc.tuple(MEMBER, MEMBER), { minLength: 1, maxLength: 4 }), {
       seed: 7,
       numRuns: 80,
     });

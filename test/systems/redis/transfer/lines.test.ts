@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { ImportInput } from "../../../../src/core/contract/transfer";
 import { computeSlot } from "../../../../src/systems/redis/client/cluster";
 import { allowImports } from "../../../../src/systems/redis/permits/imports";

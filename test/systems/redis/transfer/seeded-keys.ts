@@ -1,5 +1,6 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Redis } from "ioredis";
+import { sample } from "../../../support/sample";
 
 type Argument = string | number | Buffer;
 type Send = (name: string, ...args: Argument[]) => void;
@@ -46,7 +47,7 @@ const WRITERS: readonly ((send: Send, key: Argument, elements: Elements) => void
 export async function writeSeededKeys(client: Redis): Promise<void> {
   const pipeline = client.pipeline();
   const send: Send = (name, ...args) => pipeline.call(name, args);
-  for (const [at, { key, days, elements }] of fc.sample(keys, 1).flat().entries()) {
+  for (const [at, { key, days, elements }] of sample(keys, 1).flat().entries()) {
     WRITERS[at % WRITERS.length]?.(send, key, elements);
     if (days) send("EXPIRE", key, days * 86_400);
   }

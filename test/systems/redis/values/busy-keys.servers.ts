@@ -2,12 +2,13 @@
 
 import assert from "node:assert/strict";
 import { connect } from "node:net";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Redis } from "ioredis";
 import type { DocumentPart } from "../../../../src/core/contract/document";
 import type { EntryRequest } from "../../../../src/core/contract/entries";
 import type { Session } from "../../../../src/core/contract/system";
 import { withApi } from "../../../support/change-lines";
+import { sample } from "../../../support/sample";
 import { NEVER, say } from "../../../support/session";
 import { searchAll } from "../../kit/search/search-all";
 import { allPages, firstPageOf } from "../entries/read-entries";
@@ -206,7 +207,7 @@ describe("a Redis value that another client changes between two pages", () => {
       const lasting = names(SIZE).filter((_, n) => n % 3 !== 0);
       const change = fc.tuple(fc.constantFrom(...touched), fc.option(fc.nat(SIZE)));
       for (const [seed, ties] of [1, 7, 2_000].entries()) {
-        const rounds = fc.sample(fc.array(change, { minLength: 300, maxLength: 600 }), { seed, numRuns: 100 });
+        const rounds = sample(fc.array(change, { minLength: 300, maxLength: 600 }), { seed, numRuns: 100 });
         const toScore = (n: number) => Math.floor(n / ties);
         const toFraction = (name: string) => (ties === 1 ? Number(name.slice(1)) / SIZE : 0);
         await fill(toScore);

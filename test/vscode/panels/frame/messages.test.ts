@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { keptChoices, RowDiff, readMessage } from "../../../../src/vscode/panels/frame/messages";
 import { applyRows, NO_ROWS } from "../../../../src/webview/panel/model";
 import type { Row } from "../../../../src/webview/panel/protocol/table";
@@ -83,7 +83,7 @@ describe("messages from a webview", () => {
     assert.deepEqual(keptChoices({ choices, beside: 300 }), choices);
   });
 
-  it("are read once and for all: whatever is sent, what is taken is taken again", () => {
+  it("are read once and for all: whatever is sent, what is taken is taken again", async () => {
     const text = fc.oneof(fc.string({ maxLength: 5 }), fc.constant("__proto__"), fc.constant("x".repeat(10_001)));
     const near = fc.record(
       {
@@ -114,7 +114,7 @@ describe("messages from a webview", () => {
       { requiredKeys: ["type"] },
     );
     let taken = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof({ weight: 9, arbitrary: message }, fc.anything()), (value) => {
         const read = readMessage(value);
         if (read === undefined) return;
@@ -124,7 +124,7 @@ describe("messages from a webview", () => {
       { numRuns: 500, seed: 1 },
     );
     assert.ok(taken > 20, `${taken}`);
-    fc.assert(fc.property(fc.anything(), (state) => void keptChoices(state)));
+    await fc.assert(fc.property(fc.anything(), (state) => void keptChoices(state)));
   });
 });
 
@@ -173,8 +173,8 @@ describe("saved panel state", () => {
     }
   });
 
-  it("loses only its search if that is invalid", () => {
-    fc.assert(
+  it("loses only its search if that is invalid", async () => {
+    await fc.assert(
       fc.property(fc.anything(), (search) => assert.deepEqual(keptChoices({ choices: { ...first, search } }), first)),
       { seed: 1 },
     );

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { SettingsScope } from "../../../../src/connections/profile";
 import { checkProfiles } from "../../../../src/connections/profile-check";
 import { parseConnectionString } from "../../../../src/systems/connection-strings";
@@ -88,12 +88,12 @@ describe("a profile in the wizard", () => {
     assert.deepEqual(before, ["redis", "cache", undefined]);
   });
 
-  it("can be made of whatever stands in the settings", () => {
+  it("can be made of whatever stands in the settings", async () => {
     const connection = fc.oneof(
       fc.anything({ maxDepth: 2 }),
       fc.record({ system: fc.constantFrom("redis", "kafka", "hdfs"), url: fc.anything({ maxDepth: 1 }) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(connection, { maxLength: 4 }), (connections) => {
         for (const one of draft({ name: "p", connections }, "workspace").connections) {
           for (const value of Object.values(one.values)) assert.notEqual(value, null);

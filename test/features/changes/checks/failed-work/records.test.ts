@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { child, root } from "../../../../../src/core/address";
 import type { LoggedRecord, LogSource } from "../../../../../src/core/contract/log-changes";
 import { findRootCause } from "../../../../../src/core/frameworks/stack-traces";
@@ -145,12 +145,12 @@ describe("the root cause of a stack trace", () => {
     assert.equal(findRootCause(new TypeError("no total").stack ?? ""), "TypeError: no total");
   });
 
-  it("is a part of one line of any text", () => {
+  it("is a part of one line of any text", async () => {
     const part = fc.oneof(
       fc.string(),
       fc.constantFrom("\n", "\nCaused by: ", " ---> ", "Traceback (most recent call last):", "a.B:"),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(part), (parts) =>
         parts
           .join("")

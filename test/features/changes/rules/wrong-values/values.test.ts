@@ -1,7 +1,7 @@
 // @needs nothing @gate
 
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { english, render } from "../../../../../src/core/text";
 import type { Decoded } from "../../../../../src/core/values/decoded";
 import { FlatValue, KEY } from "../../../../../src/features/changes/rules/wrong-values/flat-value";
@@ -294,11 +294,11 @@ describe("the rules for wrong values", () => {
     assert.ok(new FlatValue(newRecord(0)).add(loop).isCut);
   });
 
-  it("take any JSON, and find no changed shape in items that are as before", () => {
+  it("take any JSON, and find no changed shape in items that are as before", async () => {
     const samples = fc.array(
       fc.dictionary(fc.constantFrom("a", "A", "a.b", "type", "", "$date", "7"), fc.jsonValue({ maxDepth: 2 })),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(samples, samples, (written, older) => {
         for (const updates of [undefined, "document"]) judge({ written, older, updates });
         return judge({ written, older: written, updates: "document" }).every(({ rule }) => rule !== "changed-shape");

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { basename, join, posix, win32 } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   clipBytes,
   localName,
@@ -40,8 +40,8 @@ describe("the name of a download", () => {
     assert.equal(localName("", "linux"), "_");
   });
 
-  it("is one component of a path, whatever the server says", () => {
-    fc.assert(
+  it("is one component of a path, whatever the server says", async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: "binary", maxLength: 300 }), (name) => {
         for (const platform of ["linux", "win32"] as const) {
           const path = platform === "win32" ? win32 : posix;
@@ -54,12 +54,12 @@ describe("the name of a download", () => {
     );
   });
 
-  it("differs from the others' also where case and accents do not count, and a good name keeps its own", () => {
+  it("differs from the others' also where case and accents do not count, and a good name keeps its own", async () => {
     assert.deepEqual(localNames(["A.txt", "a.txt", "a.TXT"], "linux"), ["A.txt", "a (2).txt", "a (3).TXT"]);
     assert.deepEqual(localNames(["\u00e9", "e\u0301"], "linux"), ["\u00e9", "e\u0301 (2)"]);
     assert.deepEqual(localNames(["a\\b", "a_b"], "linux"), ["a_b (2)", "a_b"]);
     assert.deepEqual(localNames([".x", ".X"], "linux"), [".x", ".X (2)"]);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.string({ unit: "binary", maxLength: 260 })), (names) => {
         const local = localNames(names, "linux");
         assert.equal(local.length, names.length);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { inVersion, type Layout, type Type, type Value } from "../../../../../src/systems/kafka/client/protocol/schema";
 
 /** Any value of a type as one version of a message writes it. */

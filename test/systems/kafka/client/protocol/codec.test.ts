@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decode, decodeInPieces } from "../../../../../src/systems/kafka/client/protocol/decode";
 import { encode } from "../../../../../src/systems/kafka/client/protocol/encode";
 import {
@@ -20,7 +20,7 @@ const NOTHING: Struct = {};
 
 describe("Kafka's messages", () => {
   for (const name of NAMES) {
-    it(`${name}: what is written in any version is read back`, () => {
+    it(`${name}: what is written in any version is read back`, async () => {
       const { lowest, highest, flexible, request, response } = api(name);
       for (let version = lowest; version <= highest; version++) {
         const layout = { version, flexible: version >= flexible };
@@ -29,7 +29,7 @@ describe("Kafka's messages", () => {
             const struct = isStruct(value) ? value : NOTHING;
             assert.deepEqual(plain(decode(type, encode(type, struct, layout), layout)), plain(struct));
           });
-          fc.assert(check, { numRuns: 15 });
+          await fc.assert(check, { numRuns: 15 });
         }
       }
     });
@@ -38,7 +38,7 @@ describe("Kafka's messages", () => {
   it("reads a list in columns as it reads it item by item", async () => {
     const { response, highest: version } = api("ListOffsets");
     const layout = { version, flexible: true };
-    const check = fc.asyncProperty(anyOf(response, layout), async (value) => {
+    const check = fc.property(anyOf(response, layout), async (value) => {
       const bytes = encode(response, isStruct(value) ? value : NOTHING, layout);
       const read = async (columns: string | undefined, rowsOf: (topic: Fields) => readonly unknown[][]) => {
         const topics: unknown[] = [];
@@ -63,7 +63,7 @@ describe("Kafka's messages", () => {
     await fc.assert(check, { numRuns: 50 });
   });
 
-  it("reads no message from broken bytes, and fails in one way only", () => {
+  it("reads no message from broken bytes, and fails in one way only", async () => {
     for (const name of NAMES) {
       const { highest, flexible, response } = api(name);
       const layout = { version: highest, flexible: highest >= flexible };
@@ -74,12 +74,12 @@ describe("Kafka's messages", () => {
           assert.ok(error instanceof MalformedError, String(error));
         }
       };
-      fc.assert(fc.property(fc.uint8Array({ maxLength: 200 }), reads), { numRuns: 50 });
+      await fc.assert(fc.property(fc.uint8Array({ maxLength: 200 }), reads), { numRuns: 50 });
       const cut = fc.tuple(anyOf(response, layout), fc.nat(1_000)).map(([value, length]) => {
         const whole = encode(response, isStruct(value) ? value : NOTHING, layout);
         return whole.subarray(0, Math.max(0, whole.length - 1 - length));
       });
-      fc.assert(fc.property(cut, reads), { numRuns: 30 });
+      await fc.assert(fc.property(cut, reads), { numRuns: 30 });
     }
   });
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodeInPieces, type ItemCache } from "../../../../../src/systems/kafka/client/protocol/decode";
 import { encode } from "../../../../../src/systems/kafka/client/protocol/encode";
 import { type Fields, parseSchema } from "../../../../../src/systems/kafka/client/protocol/schema";
@@ -12,7 +12,7 @@ const word = fc.constantFrom("", "a", "b", "ab", "a longer name");
 describe("the cache of a repeated response", () => {
   it("gives the items that were sent, and decodes only those that differ", () =>
     fc.assert(
-      fc.asyncProperty(fc.array(fc.tuple(word, fc.array(word))), async (responses) => {
+      fc.property(fc.array(fc.tuple(word, fc.array(word))), async (responses) => {
         const cache: ItemCache = {};
         let last: Fields[] = [];
         for (const [head, names] of responses) {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { DecodeError, LimitError } from "../../../../../src/decoders/budget";
 import { MalformedError } from "../../../../../src/systems/kafka/client/protocol/schema";
 import { endOfTransaction, readBatches, readRecords } from "../../../../../src/systems/kafka/client/records/batch";
@@ -20,7 +20,7 @@ describe("record batches", () => {
     const start = fc.bigInt({ min: 0n, max: 2n ** 62n });
     const gaps = fc.array(fc.tuple(record, fc.integer({ min: 1, max: 1_000 })), { minLength: 1, maxLength: 20 });
     await fc.assert(
-      fc.asyncProperty(start, gaps, fc.constantFrom("none", "gzip"), async (first, list, codec) => {
+      fc.property(start, gaps, fc.constantFrom("none", "gzip"), async (first, list, codec) => {
         let offset = first;
         const written = list.map(([fields, gap]) => {
           const at = offset;
@@ -117,7 +117,7 @@ describe("record batches", () => {
     const whole = batchOf([{ offset: 1n, key: Buffer.from("key"), value: Buffer.from("value") }]);
     const damage = fc.array(fc.tuple(fc.nat(whole.length - 1), fc.nat(255)), { minLength: 1, maxLength: 8 });
     await fc.assert(
-      fc.asyncProperty(damage, async (places) => {
+      fc.property(damage, async (places) => {
         const bytes = Buffer.from(whole);
         for (const [at, byte] of places) bytes[at] = byte;
         try {

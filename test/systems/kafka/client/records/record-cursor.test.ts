@@ -1,7 +1,7 @@
 // @needs nothing @gate
 
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { readBatches } from "../../../../../src/systems/kafka/client/records/batch";
 import { RecordCursor } from "../../../../../src/systems/kafka/client/records/record-cursor";
 import { batchOf } from "./written";
@@ -29,7 +29,7 @@ function tryRead(cursor: RecordCursor, bytes: Uint8Array) {
 }
 
 describe("the cursor of Kafka records", () => {
-  it("locates short records like all others, also damaged ones", () => {
+  it("locates short records like all others, also damaged ones", async () => {
     const general = Object.defineProperty(new RecordCursor(), "locateShort", { value: () => false });
     const short = Object.defineProperty(new RecordCursor(), "locate", { value: () => assert.fail("not short") });
     let located = 0;
@@ -40,7 +40,7 @@ describe("the cursor of Kafka records", () => {
       assert.deepEqual(tryRead(new RecordCursor(), bytes), tryRead(general, bytes));
       if (Array.isArray(tryRead(short, bytes))) located++;
     });
-    fc.assert(property, { seed: 1, numRuns: 3_000 });
+    await fc.assert(property, { seed: 1, numRuns: 3_000 });
     assert.ok(located > 150, `${located}`);
   });
 });

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parseTime } from "../../../../../src/systems/kafka/edits/offsets/parse-time";
 import { say } from "../../../../support/session";
+import { useTimeZone } from "../../../../support/time-zone";
 
 function parsed(input: string): string {
   const time = parseTime(input, Date.parse("2026-03-04T00:10+01:00"));
@@ -9,14 +10,7 @@ function parsed(input: string): string {
 }
 
 describe("the time of Reset Offsets", () => {
-  const { TZ } = process.env;
-  before(() => {
-    process.env.TZ = "Europe/Berlin";
-  });
-  after(() => {
-    if (TZ === undefined) delete process.env.TZ;
-    else process.env.TZ = TZ;
-  });
+  useTimeZone("Europe/Berlin");
 
   it("may be written as in logs", () => {
     for (const [input, expected] of Object.entries({
@@ -57,7 +51,7 @@ describe("the time of Reset Offsets", () => {
     assert.match(parsed("1969-12-31T23:59:59.999Z"), /before 1970/);
   });
 
-  it("is the instant that a clock showed", () => {
+  it("is the instant that a clock showed", async () => {
     const clock = new Intl.DateTimeFormat("sv", { dateStyle: "short", timeStyle: "medium" });
     const roundTrip = fc.property(fc.integer({ min: 0, max: 2 ** 31 - 1 }), (seconds) => {
       const date = new Date(seconds * 1_000);
@@ -66,6 +60,6 @@ describe("the time of Reset Offsets", () => {
       const isRepeated = [-3_600, 3_600].some((shift) => clock.format((seconds + shift) * 1_000) === local);
       assert.ok(parsed(local).startsWith(isRepeated ? `“${local}” occurs twice` : date.toISOString()), local);
     });
-    fc.assert(roundTrip, { seed: 1, numRuns: 500 });
+    await fc.assert(roundTrip, { seed: 1, numRuns: 500 });
   });
 });

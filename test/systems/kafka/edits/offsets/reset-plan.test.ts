@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   indexCommits,
   type PartitionOffsets,
@@ -37,12 +37,12 @@ describe("the plan of a reset", () => {
     assert.deepEqual(then({ to: "time", at: 5n }, at(15n, 0n, 20n, 0n)), [0n, false]);
   });
 
-  it("stays inside of what is kept", () => {
+  it("stays inside of what is kept", async () => {
     assert.deepEqual(then({ to: "offset", offset: 5n }, at(15n)), [10n, true]);
     assert.deepEqual(then({ to: "offset", offset: 50n }, at(15n)), [20n, true]);
     assert.deepEqual(then({ to: "shift", by: -100n }, at(15n)), [10n, true]);
     assert.deepEqual(then({ to: "shift", by: 100n }, at(15n)), [20n, true]);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.bigInt(0n, 100n), fc.bigInt(0n, 100n), fc.bigInt(-300n, 300n), (start, length, by) => {
         const found = then({ to: "shift", by }, at(50n, start, start + length));
         if (!Array.isArray(found)) return;

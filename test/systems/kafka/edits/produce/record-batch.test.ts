@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { crc32c } from "../../../../../src/core/binary/crc32";
 import { readBatches, readRecords } from "../../../../../src/systems/kafka/client/records/batch";
 import { writeBatch } from "../../../../../src/systems/kafka/edits/produce/record-batch";
@@ -23,7 +23,7 @@ describe("a record batch of a producer", () => {
 
   it("is read back as it was", async () => {
     await fc.assert(
-      fc.asyncProperty(record, async (written) => {
+      fc.property(record, async (written) => {
         const bytes = writeBatch([written]);
         const [batch, other] = readBatches(bytes);
         assert.ok(batch && !other);
@@ -43,8 +43,8 @@ describe("a record batch of a producer", () => {
     );
   });
 
-  it("has the bytes of another writer where neither epochs nor a checksum are", () => {
-    fc.assert(
+  it("has the bytes of another writer where neither epochs nor a checksum are", async () => {
+    await fc.assert(
       fc.property(record, (written) => {
         const other = batchOf([{ ...written, offset: 0n }]);
         const ours = Buffer.from(writeBatch([written]));

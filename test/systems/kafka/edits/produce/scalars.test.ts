@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { createDecoder } from "../../../../../src/decoders/decode";
 import { scalarEncoder } from "../../../../../src/systems/kafka/edits/produce/scalars";
 import { NEVER } from "../../../../support/session";
@@ -14,7 +14,7 @@ describe("encoding a scalar", () => {
   it("is the inverse of decoding it", async () => {
     const decoder = createDecoder({});
     for (const [format, size] of FORMATS) {
-      const inverse = fc.asyncProperty(fc.uint8Array({ minLength: size, maxLength: size }), async (bytes) => {
+      const inverse = fc.property(fc.uint8Array({ minLength: size, maxLength: size }), async (bytes) => {
         const { value } = await decoder.decodeAs(bytes, format, { name: "t", role: "key" }, NEVER);
         fc.pre(typeof value !== "number" || Number.isFinite(value));
         assert.deepEqual(scalarEncoder(format)?.(String(value)), Buffer.from(bytes), format);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { gunzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { ImportOptions } from "../../../../../src/core/contract/transfer";
 import { createDecoder } from "../../../../../src/decoders/decode";
 import { openImportText } from "../../../../../src/observer/edits/transfer/import-file";
@@ -151,7 +151,7 @@ describe("the placeholders of a records file", () => {
   it("give the same text whether it is joined from pieces or encoded for each record", async () => {
     const strings = joinPieces("{{$uuid}}", "{{$counter}}", "{{$randomInt -5 5}}", "{{{{", '"', "\\", "茶", "0");
     await fc.assert(
-      fc.asyncProperty(toJson(strings, joinPieces("a", "{{{{")), async (json) => {
+      fc.property(toJson(strings, joinPieces("a", "{{{{")), async (json) => {
         const send = (format: string) =>
           read(toFile(`{ "value": ${json}, "repeat": 2, "format": { "value": "${format}" } }`), { seed: SEED });
         const { records } = await send("gzip > json");
@@ -285,7 +285,7 @@ describe("saving to a records file", () => {
       headers,
     });
     await fc.assert(
-      fc.asyncProperty(fc.array(record, { minLength: 1, maxLength: 3 }), async (originals) => {
+      fc.property(fc.array(record, { minLength: 1, maxLength: 3 }), async (originals) => {
         let file = "";
         for (const one of originals)
           file = addDrafts(file, [await writeExactDraft(toSource(one.topic), one)], one.topic);
@@ -301,7 +301,7 @@ describe("saving to a records file", () => {
 
   it("keeps the digits and the braces of a draft", () =>
     fc.assert(
-      fc.asyncProperty(json, async (value) => {
+      fc.property(json, async (value) => {
         assert.deepEqual(
           (await read(addDrafts("", [`// Help\n{"topic":"t","value": [${value}] // {{\n}`], "u"))).values,
           [`[${value}]`],

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { child, parseAddress, root, segmentText } from "../../../../../src/core/address";
 import type { Route } from "../../../../../src/core/contract/overview";
 import { Failure } from "../../../../../src/core/failure";
@@ -256,7 +256,7 @@ describe("the Overview", () => {
       assert.ok(labels.includes(label));
   });
 
-  it("lays out any routes without overlaps, also cycles and repeated bindings", () => {
+  it("lays out any routes without overlaps, also cycles and repeated bindings", async () => {
     const end = fc.record({
       kind: fc.constantFrom("queue", "exchange"),
       name: fc.constantFrom("a", "b", "c", "__proto__", "\u0001"),
@@ -277,6 +277,6 @@ describe("the Overview", () => {
         for (const [at, { column }] of points.slice(1).entries())
           assert.equal(Math.abs(column - (points[at]?.column ?? 0)), 1);
     };
-    fc.assert(fc.property(fc.array(fc.record({ from: end, to: end, isDeadLetter: fc.boolean() })), check));
+    await fc.assert(fc.property(fc.array(fc.record({ from: end, to: end, isDeadLetter: fc.boolean() })), check));
   });
 });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { SessionPool } from "../../../../../../src/connections/session-pool";
 import { type Address, formatAddress } from "../../../../../../src/core/address";
 import type { SearchHit } from "../../../../../../src/core/contract/search";
