@@ -1,7 +1,7 @@
 // @needs nothing @gate
 
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { listDetails, type Session } from "../../../../src/core/contract/system";
 import { english, render } from "../../../../src/core/text";
 import { type ApiName, api, Fields, type Struct } from "../../../../src/systems/kafka/client/protocol/schema";
@@ -266,7 +266,7 @@ describe("Kafka's health source", () => {
 });
 
 describe("the parsers of Kafka's quorum", () => {
-  it("list each node once, with its last fetch", () => {
+  it("list each node once, with its last fetch", async () => {
     const states = fc.array(fc.tuple(fc.integer({ min: -1, max: 4 }), fc.bigInt(-1n, 20n)), { maxLength: 8 });
     const property = fc.property(states, states, (voters, observers) => {
       const listOf = (all: typeof voters) => all.map(([id, time]) => state(id, time));
@@ -279,10 +279,10 @@ describe("the parsers of Kafka's quorum", () => {
       for (const { id, fetchedAt = -2n } of quorum.voters)
         assert.ok(voters.every(([other, time]) => other !== id || time <= fetchedAt));
     });
-    fc.assert(property, { seed: 28 });
+    await fc.assert(property, { seed: 28 });
   });
 
-  it("read the ids of the configured voters", () => {
+  it("read the ids of the configured voters", async () => {
     const property = fc.property(
       fc.uniqueArray(fc.nat()),
       fc.constantFrom("host", "[::1]", "10.0.0.1"),
@@ -290,6 +290,6 @@ describe("the parsers of Kafka's quorum", () => {
         assert.deepEqual(parseVoters(ids.map((id) => `${id}@${host}:9093`).join(", ")), ids);
       },
     );
-    fc.assert(property, { seed: 28 });
+    await fc.assert(property, { seed: 28 });
   });
 });
