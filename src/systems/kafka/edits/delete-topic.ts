@@ -1,11 +1,11 @@
-import type { EditOutcome, EditStep } from "../../../core/contract/edit";
+import type { EditStep } from "../../../core/contract/edit";
 import { knownLoss, unknownLoss } from "../../../core/edits/edit-plan";
 import { noUndo } from "../../../core/edits/undo";
 import { Failure, isFailure } from "../../../core/failure";
 import { count, plural, type Text, text } from "../../../core/text";
 import { abbreviateNames, MAX_NAMES } from "../../../core/wording/abbreviate-names";
 import { portion, quantity } from "../../../core/wording/quantity";
-import { endsAll, invalid, Tally } from "../../kit/edits";
+import { type CheckedDraft, type DraftOutcome, endsAll, invalid, reviewNames, Tally } from "../../kit/edits";
 import { addressIn } from "../call-context";
 import { findTopic, isInternal, needTopic, type Topic } from "../client/metadata";
 import { type Extents, fetchExtents, LATEST, listOffsets, maxRecordCount } from "../client/offsets";
@@ -44,29 +44,54 @@ export const topicDeletion: KafkaEditKind = {
     const maxRecords = maxRecordCount(topics.flatMap((topic) => listExtents(topic, extents)));
     const groups = [...new Set(commits.groups.map(({ name }) => name))].sort();
     const active = [...new Set(commits.groups.filter(({ isActive }) => isActive).map(({ name }) => name))].sort();
-    const [first, other] = topics;
     return {
-      question:
-        first && !other ? text("Delete the topic {0}?", first.name) : text("Delete {0} topics?", count(topics.length)),
+      question: formatQuestion(topics),
       destroys:
         maxRecords === undefined
           ? unknownLoss(ALL_DELETED, text("The offsets of some partitions could not be read."))
           : knownLoss(sizeText(partitions, maxRecords), ALL_DELETED),
-      undo: noUndo(text("No copy of a topic is kept.")),
+      undo: NO_COPY,
       sideEffects: await describeOwners(context, names),
       writes: [],
       warnings: [groupsText(groups, commits.partial), ...activeText(active)],
       detail: [],
       lacksConditionalWrite: true,
       button: text("Delete"),
-      ...(other
+      ...(topics.length > 1
         ? { review: { title: text("Items to delete"), text: formatReview(topics, extents, commits), names } }
         : {}),
-      run: (now, progress) => deleteAll(now, { topics, extents, commits }, progress),
+      run: (now, progress) => deleteAll(now, topics, progress, { extents, commits }),
     };
   },
 };
 
+/** The plan for topics that other clients have used since the first one. */
+const draftAnyway = (topics: readonly Topic[]): CheckedDraft<KafkaEditContext> => ({
+  question: formatQuestion(topics),
+  destroys: knownLoss(ALL_DELETED),
+  undo: NO_COPY,
+  sideEffects: [],
+  writes: [],
+  warnings: [
+    text("What another client writes there until the deletion is deleted too."),
+    text("Clients that are still running may recreate the topic."),
+  ],
+  detail: [],
+  lacksConditionalWrite: true,
+  button: text("Delete Anyway"),
+  review: reviewNames(
+    text("Items to delete"),
+    topics.map(({ name }) => name),
+  ),
+  run: (now, progress) => deleteAll(now, topics, progress),
+});
+
+function formatQuestion(topics: readonly Topic[]): Text {
+  const [first, other] = topics;
+  return first && !other ? text("Delete the topic {0}?", first.name) : text("Delete {0} topics?", count(topics.length));
+}
+
+const NO_COPY = noUndo(text("No copy of a topic is kept."));
 const ALL_DELETED = text("Deletes all records, the settings and the committed offsets.");
 
 const sizeText = (partitions: number, maxRecords: bigint): Text =>
@@ -108,23 +133,38 @@ function formatReview(topics: readonly Topic[], extents: Extents, { groups, part
   return table([["TOPIC", "PARTITIONS", "RECORDS", "GROUPS"], ...lines]);
 }
 
-interface PlannedDeletion {
-  readonly topics: readonly Topic[];
+/** What the plan has shown of the topics. */
+interface Shown {
   readonly extents: Extents;
   readonly commits: TopicGroups;
 }
 
-async function deleteAll(
-  context: KafkaEditContext,
-  { topics, extents, commits }: PlannedDeletion,
-  progress: (step: EditStep) => void,
-): Promise<EditOutcome> {
+/** Another client has used the topic since the plan. */
+class TopicInUse extends Failure {
+  constructor(name: string, why: Text) {
+    super({ code: "changed", what: notDeleted(name), why, fix: text("“Continue…” deletes it anyway.") });
+  }
+}
+
+async function findNewGroups(context: KafkaEditContext, topics: readonly Topic[], shown: TopicGroups) {
+  if (shown.partial) return [];
   const { groups } = await topicGroups(
     context,
     topics.map(({ name }) => name),
   );
-  const shownGroups = new Set(commits.groups.map(({ topic, name }) => `${topic} ${name}`));
-  const newGroups = commits.partial ? [] : groups.filter(({ topic, name }) => !shownGroups.has(`${topic} ${name}`));
+  const known = new Set(shown.groups.map(({ topic, name }) => `${topic} ${name}`));
+  return groups.filter(({ topic, name }) => !known.has(`${topic} ${name}`));
+}
+
+/** @param shown is absent once the user has chosen to delete whatever the topics hold */
+async function deleteAll(
+  context: KafkaEditContext,
+  topics: readonly Topic[],
+  progress: (step: EditStep) => void,
+  shown?: Shown,
+): Promise<DraftOutcome<KafkaEditContext>> {
+  const newGroups = shown ? await findNewGroups(context, topics, shown.commits) : [];
+  const inUse: Topic[] = [];
   const tally = new Tally();
   const deleted: string[] = [];
   let isUncertain = false;
@@ -135,18 +175,19 @@ async function deleteAll(
       progress({ text: text("Deleting {0}", topic.name), fraction: index / topics.length });
       const readers = newGroups.filter((group) => group.topic === topic.name).map(({ name }) => name);
       if (readers.length)
-        throw outdatedPlan(
-          notDeleted(topic.name),
+        throw new TopicInUse(
+          topic.name,
           text("New groups have committed offsets in it: {0}.", abbreviateNames(readers)),
         );
-      await deleteOne(context, topic, extents);
+      await deleteOne(context, topic, shown?.extents);
       deleted.push(topic.name);
     },
-    (error, { name }) => {
+    (error, topic) => {
       if (!isFailure(error)) throw error;
+      if (error instanceof TopicInUse) inUse.push(topic);
       isUncertain = error instanceof UncertainFailure;
       return error instanceof UncertainFailure
-        ? error.about(text("It is not known whether the topic {0} was deleted.", name))
+        ? error.about(text("It is not known whether the topic {0} was deleted.", topic.name))
         : error;
     },
     (rest) => {
@@ -157,7 +198,7 @@ async function deleteAll(
   );
   if (deleted.length) await waitUntilVisible(context, deleted, (topic) => topic === undefined);
   tally.change(addressIn(context, "topics"));
-  return tally.outcome(doneTexts(deleted, topics.length));
+  return { ...tally.outcome(doneTexts(deleted, topics.length)), ...(inUse.length > 0 && { rest: draftAnyway(inUse) }) };
 }
 
 function doneTexts(deleted: readonly string[], of: number): readonly Text[] {
@@ -178,10 +219,13 @@ function doneTexts(deleted: readonly string[], of: number): readonly Text[] {
 
 const notDeleted = (name: string): Text => text("The topic {0} was not deleted.", name);
 
-async function deleteOne(context: KafkaEditContext, topic: Topic, extents: Extents): Promise<void> {
+async function deleteOne(context: KafkaEditContext, topic: Topic, extents?: Extents): Promise<void> {
   const { name } = topic;
   context.tieTo(await findSameTopic(context, topic));
-  const compare = async () => assertNoNewRecords(context, await findSameTopic(context, topic), topic, extents);
+  const compare = async () => {
+    const now = await findSameTopic(context, topic);
+    if (extents) await assertNoNewRecords(context, now, topic, extents);
+  };
   const read = (response: Fields) => readDeleted(response, name);
   await askController(comparing(context, compare), "DeleteTopics", { topicNames: [name] }, read, notDeleted(name));
 }
@@ -210,12 +254,7 @@ async function assertNoNewRecords(context: KafkaEditContext, now: Topic, planned
     if (shownEnd === undefined || end === shownEnd) continue;
     if (end === undefined)
       throw outdatedPlan(notDeleted(name), text("The offsets of some partitions could not be read."));
-    throw new Failure({
-      code: "changed",
-      what: notDeleted(name),
-      why: text("Records were written to it in the meantime."),
-      fix: text("Stop its producers, and start again to see a new plan."),
-    });
+    throw new TopicInUse(name, text("Records were written to it in the meantime."));
   }
 }
 

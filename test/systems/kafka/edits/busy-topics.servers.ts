@@ -1,0 +1,50 @@
+// @needs kafka @core
+
+import assert from "node:assert/strict";
+import { servers } from "../../../../dev/servers/shared";
+import { planned, told } from "../../../support/editor";
+import { NEVER, say } from "../../../support/session";
+import { at } from "../opened";
+import { Tools } from "../tools";
+import { apply, Editor } from "./editor";
+
+const { kafka } = servers();
+const tools = new Tools(kafka);
+const newTopic = tools.topicFactory("busy");
+
+describe("edits of a Kafka topic that another client keeps writing to", () => {
+  let editor: Editor;
+  const write = (topic: string) => tools.produce(topic, [{ key: "k", value: "theirs" }]);
+
+  before(async () => {
+    editor = await Editor.open({ brokers: kafka.brokers });
+  });
+
+  after(async () => {
+    await editor?.close();
+    await tools.cleanUp();
+  });
+
+  it("offers to delete it anyway", async () => {
+    const [busy, quiet] = [await newTopic("written"), await newTopic("quiet")];
+    const plan = await editor.edits.plan("deleteTopic", [at("topics", busy), at("topics", quiet)], {}, NEVER);
+    await write(busy);
+    const { rest, ...outcome } = await apply(plan);
+    assert.match(told(outcome).join(" "), /Records were written to it in the meantime/);
+    assert.ok(rest);
+    assert.deepEqual([say(rest.question), say(rest.button)], [`Delete the topic ${busy}?`, "Delete Anyway"]);
+    assert.match(planned(rest), /until the deletion is deleted too/);
+    await write(busy);
+    const { done, failed } = await apply(rest);
+    assert.deepEqual([done.map(say), failed], [[`The topic ${busy} was deleted.`], []]);
+  });
+
+  it("does not delete anyway a topic that has replaced it", async () => {
+    const topic = await newTopic("replaced");
+    const plan = await editor.edits.plan("deleteTopic", [at("topics", topic)], {}, NEVER);
+    await write(topic);
+    const { rest } = await apply(plan);
+    await newTopic("replaced");
+    assert.match(told(await apply(rest ?? assert.fail())).join(" "), /has been replaced by another topic/);
+  });
+});
