@@ -174,6 +174,16 @@ export async function assertSame(
   throw changedMeanwhile(path);
 }
 
+/** Rejects "changed" if the target is gone, or another entry has its path. */
+export async function assertNotReplaced(
+  context: HdfsEditContext,
+  { path, status }: Pick<Target, "path" | "status">,
+): Promise<FileStatus> {
+  const now = await statusAt(context, path);
+  if (now?.type === status.type && now.fileId === status.fileId) return now;
+  throw changedMeanwhile(path);
+}
+
 export const changedMeanwhile = (path: Path): Failure =>
   new Failure({
     code: "changed",

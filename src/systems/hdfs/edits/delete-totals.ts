@@ -65,13 +65,16 @@ export function deletionLoss(totals: Totals): Loss {
   return knownLoss(text("Deletes {1} and {2} ({0}).", size(sum.bytes), files, directories));
 }
 
-/** Compares an entry in one request. The status of a directory does not show changes further down, so it is counted. */
+/**
+ * Compares an entry in one request. The status of a directory does not show changes further down, so it is counted.
+ * @param planned A figure that is left out may grow.
+ */
 export async function assertNotGrown(
   context: HdfsEditContext,
   entry: Entry,
-  planned: Content | undefined,
+  planned: Partial<Content> | undefined,
 ): Promise<void> {
   if (!planned || entry.status.type !== "directory") return void (await assertSame(context, entry));
   const now = await readContentSummary(context, entry.path);
-  if (FIGURES.some((figure) => now[figure] > planned[figure])) throw changedMeanwhile(entry.path);
+  if (FIGURES.some((figure) => now[figure] > (planned[figure] ?? now[figure]))) throw changedMeanwhile(entry.path);
 }

@@ -9,7 +9,6 @@ import { encodePath, type FileStatus, joinPath, type Path, showPath } from "../c
 import { parseTarget } from "../tree/target";
 import {
   alreadyThere,
-  assertSame,
   changedMeanwhile,
   changeEach,
   type EachWords,
@@ -27,7 +26,7 @@ import {
   typedPath,
 } from "./changes";
 import { relocationEffects, tableAdditionEffects } from "./dependents";
-import { assertNoWriter, predictBrokenWriters } from "./open-files";
+import { assertNoWriter, assertSameOrGrown, findWriters } from "./open-files";
 import { rename } from "./rename";
 import { ChangeJournal, type NotedChange, toRevision } from "./undo/notes";
 
@@ -87,6 +86,7 @@ export const moving: HdfsEditKind = {
     }
     const [only, other] = moves;
     const shown = showPath(directory);
+    const { open, ...writers } = await findWriters(context, targets);
     return {
       question:
         only && !other
@@ -95,7 +95,7 @@ export const moving: HdfsEditKind = {
       destroys: OBVIOUSLY_NO_LOSS,
       undo: UNDO_FROM_STATE,
       lacksConditionalWrite: true,
-      ...(await predictBrokenWriters(context, targets)),
+      ...writers,
       sideEffects: [
         ...(await relocationEffects(context, targets)),
         ...(await tableAdditionEffects(
@@ -115,7 +115,9 @@ export const moving: HdfsEditKind = {
         await journal.note(moves.map(({ target, to }) => toNote(target.path, target.status, to)));
         const tally = await changeEach(now, progress, moves, MOVING, async ({ target, to }) => {
           await assertNoWriter(now, target, accepted);
-          await journal.make(target.path, () => rename(now, target.path, to, { check: () => assertSame(now, target) }));
+          await journal.make(target.path, () =>
+            rename(now, target.path, to, { check: () => assertSameOrGrown(now, target, open) }),
+          );
         });
         await journal.close();
         const first = moves[0]?.target.address;
@@ -152,12 +154,13 @@ export const renaming: HdfsEditKind = {
     assertUsable(name, nameProblem(name));
     const to = [...from.slice(0, -1), name];
     if (await statusAt(context, to)) throw alreadyThere(to);
+    const { open, ...writers } = await findWriters(context, [target]);
     return {
       question: text("Rename {0} to {1}?", showPath(from), name),
       destroys: OBVIOUSLY_NO_LOSS,
       undo: UNDO_FROM_STATE,
       lacksConditionalWrite: true,
-      ...(await predictBrokenWriters(context, [target])),
+      ...writers,
       sideEffects: await relocationEffects(context, [target]),
       writes: [],
       detail: [text("Programs that use the old path will no longer find it.")],

@@ -12,7 +12,15 @@ import { findOpenPaths, isOpenForWriting } from "../client/fsck";
 import { isProbablyOpen } from "../client/open-file";
 import { type FileStatus, type Path, showPath, splitPath } from "../client/path";
 import { requireTarget } from "../tree/target";
-import { type HdfsEditContext, isWithin, pathKey, statusAt } from "./changes";
+import {
+  assertNotReplaced,
+  assertSame,
+  type HdfsEditContext,
+  isWithin,
+  pathKey,
+  statusAt,
+  type Target,
+} from "./changes";
 import { listSubtree } from "./subtree";
 import { isBeingWritten } from "./transfer/checksum";
 
@@ -31,11 +39,22 @@ interface OpenFiles {
   readonly isPartial?: boolean;
 }
 
+type WriterWarnings = Required<Pick<EditPlan, "sideLosses" | "warnings">>;
+
 /** The part of a plan that names the open files. */
 export async function predictBrokenWriters(
   context: HdfsEditContext,
   entries: readonly Entry[],
-): Promise<Required<Pick<EditPlan, "sideLosses" | "warnings">>> {
+): Promise<WriterWarnings> {
+  const { sideLosses, warnings } = await findWriters(context, entries);
+  return { sideLosses, warnings };
+}
+
+/** The same with the open files. The user's choice to break their writers covers what these append until then. */
+export async function findWriters(
+  context: HdfsEditContext,
+  entries: readonly Entry[],
+): Promise<WriterWarnings & { readonly open: readonly Path[] }> {
   const found: OpenFiles[] = [];
   const single: Entry[] = [];
   for (const [parent, siblings] of Map.groupBy(entries, ({ path }) => pathKey(path.slice(0, -1)))) {
@@ -51,9 +70,38 @@ export async function predictBrokenWriters(
     count(MAX_PROBED_FILES),
   );
   return {
-    sideLosses: open.length ? [{ kind: "openFiles", what: describeOpenFiles(open) }] : [],
+    open,
+    sideLosses: toSideLosses(open),
     warnings: found.some(({ isPartial }) => isPartial) ? [partial] : [],
   };
+}
+
+export const toSideLosses = (open: readonly Path[]): WriterWarnings["sideLosses"] =>
+  open.length ? [{ kind: "openFiles", what: describeOpenFiles(open) }] : [];
+
+/** Compares an entry with the plan, in which it may be one of the `open` files. */
+export const assertSameOrGrown = (
+  context: HdfsEditContext,
+  target: Target,
+  open: readonly Path[],
+): Promise<FileStatus> =>
+  (open.some((path) => pathKey(path) === pathKey(target.path)) ? assertNotReplaced : assertSame)(context, target);
+
+export class StillWritten extends Failure {
+  constructor(
+    name: Path,
+    isFile: boolean,
+    readonly open: readonly Path[],
+  ) {
+    super({
+      code: "changed",
+      what: isFile
+        ? text("{0} is still being written, so it was left alone.", showPath(name))
+        : text("{0} has files that are still being written, so it was left alone.", showPath(name)),
+      why: isFile ? undefined : describeOpenFiles(open),
+      fix: text("Try again when nobody is writing to it."),
+    });
+  }
 }
 
 /**
@@ -69,16 +117,7 @@ export async function assertNoWriter(
 ): Promise<void> {
   if (accepted.includes("openFiles")) return;
   const { paths } = await findOpenFiles(context, entry, "apply");
-  if (paths.length === 0) return;
-  const isFile = entry.status.type === "file";
-  throw new Failure({
-    code: "changed",
-    what: isFile
-      ? text("{0} is still being written, so it was left alone.", showPath(name))
-      : text("{0} has files that are still being written, so it was left alone.", showPath(name)),
-    why: isFile ? undefined : describeOpenFiles(paths),
-    fix: text("Try again when nobody is writing to it."),
-  });
+  if (paths.length) throw new StillWritten(name, entry.status.type === "file", paths);
 }
 
 const describeOpenFiles = (paths: readonly Path[]): Text =>

@@ -97,6 +97,17 @@ describe("HDFS edits of files that a program still writes", () => {
         await assertNeedsChoice(plan, `logs/${profile}/day=1/now.log`);
       });
 
+    for (const selected of ["logs", "logs/app/now.log"])
+      it(`${title} of ${selected} goes ahead if the named file has grown by a block`, async () => {
+        await open("logs/app/now.log");
+        const plan = await undos.plan(id, [at(selected)], answers);
+        await writer.write(`+${toPath("logs/app/now.log")}`, Buffer.alloc(1_500_000));
+        const { failed, done } = await acceptSideLosses(plan, ["openFiles"]).apply(() => {}, NEVER);
+        assert.deepEqual([failed, done.length > 0], [[], true]);
+        await assert.rejects(read("logs/app/now.log"));
+        await files.remove(TOP, selected.split("/").at(-1) ?? "");
+      });
+
     it(`${title} leaves a directory in which a file was opened after the plan`, async () => {
       const plan = await undos.plan(id, [at("logs")], answers);
       assert.deepEqual(listLosses(plan), []);
@@ -106,6 +117,45 @@ describe("HDFS edits of files that a program still writes", () => {
       assert.equal(await read("logs/app/now.log"), "sent so far");
     });
   }
+
+  for (const [how, button] of [
+    ["forever", "Delete Anyway"],
+    ["trash", "Move to Trash Anyway"],
+  ] as const)
+    it(`offers ${button} for a directory that keeps gaining files, and asks again about a writer`, async () => {
+      const plan = await undos.plan("delete", [at("logs")], { how });
+      await write("logs/app/1.log");
+      const refused = await undos.apply(at("logs"), plan);
+      assert.match(told(refused).join(), /logs has changed in the meantime.*app\/1\.log is new/);
+      assert.ok(refused.rest);
+      assert.deepEqual([say(refused.rest.button), listLosses(refused.rest)], [button, []]);
+      await open("logs/app/2.log");
+      const { rest } = await undos.apply(at("logs"), refused.rest);
+      assert.ok(rest);
+      await write("logs/app/3.log");
+      await assertNeedsChoice(rest, "logs/app/2.log");
+      assert.deepEqual(await files.names(TOP, directory), []);
+    });
+
+  it("does not delete anyway a directory that has replaced the planned one", async () => {
+    const plan = await undos.plan("delete", [at("logs")], { how: "forever" });
+    await write("logs/app/1.log");
+    const { rest } = await undos.apply(at("logs"), plan);
+    await files.remove(TOP, directory, "logs");
+    await write("logs/theirs.log");
+    assert.equal((await undos.apply(at("logs"), rest ?? assert.fail())).rest, undefined);
+    assert.equal(await read("logs/theirs.log"), "closed");
+  });
+
+  it("leaves a directory in which another file than the named one has changed", async () => {
+    await open("logs/app/now.log");
+    const plan = await undos.plan("delete", [at("logs")], { how: "forever" });
+    await files.remove(TOP, directory, "logs", "app", "old.log");
+    await write("logs/app/old.log");
+    const outcome = await acceptSideLosses(plan, ["openFiles"]).apply(() => {}, NEVER);
+    assert.match(told(outcome).join(), /old\.log was written to or replaced/);
+    assert.equal(await read("logs/app/old.log"), "closed");
+  });
 
   it("finds an open file that has no block yet", async () => {
     await writer.write(toPath("logs/empty.log"));

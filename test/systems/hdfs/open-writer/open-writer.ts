@@ -11,7 +11,7 @@ import { QUICK_JVM } from "../../../../dev/servers/maven";
 import type { HdfsServer } from "../../../../dev/servers/shared";
 
 export interface OpenWriter {
-  /** Creates a file, calls `hflush` after each chunk, and leaves it open. */
+  /** Creates a file, calls `hflush` after each chunk, and leaves it open. A "+" before the path continues an open file. */
   write(path: string, ...chunks: readonly Buffer[]): Promise<void>;
   close(): Promise<void>;
 }
