@@ -80,6 +80,42 @@ describeMongodb("deleting the checked documents of a search", () => {
       assert.deepEqual(await listIds(), ["O-2", "O-3"]);
     });
 
+  for (const [query, statement] of [
+    [undefined],
+    [{ expression: "value.status = cancelled" }],
+    [{}, '{ status: "cancelled" }'],
+    [{}, '[{ $match: { status: "cancelled" } }]'],
+  ] as const)
+    it(`offers to delete a counting document anyway, found by ${JSON.stringify(query)} ${statement ?? ""}`, async () => {
+      const increment = () => orders().updateOne({ _id: "O-1" }, { $inc: { rank: 1 } });
+      let isCounting = true;
+      const counting = (async () => {
+        while (isCounting) await increment();
+      })();
+      try {
+        const planned = await plan(query, statement);
+        await increment();
+        const { rest } = await applyPlan(planned);
+        assert.ok(rest);
+        assert.deepEqual([rest.question, rest.button].map(inEnglish), ["Delete the document O-1?", "Delete Anyway"]);
+        assert.deepEqual(told(await applyPlan(rest)), ["The document O-1 was deleted."]);
+      } finally {
+        isCounting = false;
+        await counting;
+      }
+      assert.deepEqual(await listIds(), query ? ["O-2", "O-3"] : ["O-3"]);
+    });
+
+  for (const [query, statement] of [[{ text: "cancelled" }], [{}, '{ status: "cancelled" }']] as const)
+    it(`does not delete anyway one that no longer meets ${JSON.stringify(query)} ${statement ?? ""}`, async () => {
+      const planned = await plan(query, statement);
+      await orders().updateOne({ _id: "O-1" }, { $inc: { rank: 1 } });
+      const { rest } = await applyPlan(planned);
+      await orders().updateOne({ _id: "O-1" }, { $set: { status: "paid" } });
+      assert.match(told(await applyPlan(rest ?? assert.fail())).join(), /no longer matches the search, and stays: O-1/);
+      assert.deepEqual(await listIds(), ["O-1", "O-2", "O-3"]);
+    });
+
   it("is refused if none matches any more", () =>
     assert.rejects(plan({ text: "refunded" }), /2 documents no longer match the search, and stay: O-1, O-2/));
 

@@ -1,17 +1,20 @@
 import type { Address } from "../../../core/address";
+import type { EditPlan } from "../../../core/contract/edit";
 import type { MatchTest } from "../../../core/contract/match-edits";
 import { knownLoss } from "../../../core/edits/edit-plan";
-import { Failure, isFailure } from "../../../core/failure";
+import { Failure, hasCode, isFailure } from "../../../core/failure";
 import { count, plural, size, type Text, text } from "../../../core/text";
 import { listFirstNames, MAX_NAMES } from "../../../core/wording/abbreviate-names";
 import { portion } from "../../../core/wording/quantity";
-import { invalid, reviewNames, Tally } from "../../kit/edits";
-import { stringValue } from "../bson/write";
+import { type CheckedDraft, type DraftOutcome, invalid, reviewNames, Tally } from "../../kit/edits";
+import { valueAt } from "../bson/elements";
+import { encodeDocument, type Fields, stringValue } from "../bson/write";
 import { noDocument, requireId } from "../documents/documents";
 import { type DocumentTarget, fullName, isDocument, parseTarget } from "../tree/target";
 import {
   assertSame,
   assertStored,
+  changedMeanwhile,
   findUnique,
   type MongodbEditContext,
   type MongodbEditKind,
@@ -39,17 +42,15 @@ export const createDeletion = (test?: MatchTest): MongodbEditKind => ({
       throw invalid(text("At most {0} documents can be deleted at a time.", count(MAX_DOCUMENTS)));
     const selected = await readSelected(context, addresses);
     const documents = test ? await selectMatching(context, selected, test) : selected;
-    const unmatched = describeUnmatched(selected.filter((one) => !documents.includes(one)));
+    const matching = new Set(documents.map(({ target }) => target));
+    const unmatched = describeUnmatched(selected.filter(({ target }) => !matching.has(target)));
     if (unmatched[0] && !documents.length)
       throw new Failure({ code: "changed", what: unmatched[0], fix: text("Search again.") });
     const [first, other] = documents;
     if (!first) throw invalid(text("Choose documents only."));
-    const names = documents.map(({ target }) => `${fullName(target)}  ${shownId(target)}`);
     const bytes = size(documents.reduce((sum, { document }) => sum + document.length, 0));
     return {
-      question: other
-        ? text("Delete {0} documents?", count(documents.length))
-        : text("Delete the document {0}?", shownId(first.target)),
+      ...nameDocuments(documents),
       destroys: knownLoss(
         other
           ? text("Deletes {0} documents ({1}).", count(documents.length), bytes)
@@ -67,31 +68,93 @@ export const createDeletion = (test?: MatchTest): MongodbEditKind => ({
       ],
       detail: [text("Documents that change in the meantime are not deleted.")],
       button: text("Delete"),
-      review: reviewNames(text("Documents to delete"), names),
       async run(context) {
-        const tally = new Tally();
-        tally.warn(...unmatched);
-        await tally.each(
-          documents,
-          context.signal,
-          async ({ address, target, document }) => {
+        const busy: ReadDocument[] = [];
+        const outcome = await deleteEach(context, documents, unmatched, async (one, send) => {
+          const { target, document } = one;
+          try {
             await assertSame(context, target, document);
-            const deletes = [{ ...unchanged(document), limit: 1 }];
-            // Refreshes the rows after an unconfirmed deletion too.
-            tally.change({ ...address, path: address.path.slice(0, -1) }, address);
-            await sendWrite(context, target, { delete: stringValue(target.collection), deletes });
-          },
-          (error, { target }) => notDeleted(error, target),
-          (rest) => text("Did not delete {0}.", portion(rest.length, documents.length, "documents")),
-        );
-        const done = other
-          ? plural(tally.succeeded, "1 document was deleted.", "{0} documents were deleted.")
-          : text("The document {0} was deleted.", shownId(first.target));
-        return tally.outcome(tally.succeeded ? [done] : []);
+            await send(unchanged(document));
+          } catch (error) {
+            if (!isFailure(error) || !hasCode(error, "changed") || !(await findUnique(context, target))) throw error;
+            busy.push(one);
+            throw new Failure({ ...error, fix: test ? ANYWAY_IF_MATCHING : text("“Continue…” deletes it anyway.") });
+          }
+        });
+        return busy.length ? { ...outcome, rest: draftAnyway(busy, test) } : outcome;
       },
     };
   },
 });
+
+const ANYWAY_IF_MATCHING = text("“Continue…” deletes it anyway, if it still matches the search.");
+
+/** The plan for documents that have changed since the first one. */
+const draftAnyway = (documents: readonly ReadDocument[], test?: MatchTest): CheckedDraft<MongodbEditContext> => ({
+  ...nameDocuments(documents),
+  destroys: knownLoss(text("What another client writes there until the deletion is deleted too.")),
+  sideEffects: [],
+  writes: [],
+  warnings: [text("This cannot be undone.")],
+  detail: test ? [text("Documents that no longer match the search are not deleted.")] : [],
+  // The server cannot test the conditions of a search, and a busy document is never the version that has passed them.
+  lacksConditionalWrite: test !== undefined,
+  button: text("Delete Anyway"),
+  run: (context) =>
+    deleteEach(context, documents, [], async (one, send) => {
+      const document = await findUnique(context, one.target);
+      if (!document) throw changedMeanwhile(one.target);
+      const [what] =
+        test && !(await selectMatching(context, [{ ...one, document }], test)).length ? describeUnmatched([one]) : [];
+      if (what) throw new Failure({ code: "changed", what });
+      await send({ q: encodeDocument({ _id: { $eq: valueAt(document, "_id") } }) });
+    }),
+});
+
+function nameDocuments(documents: readonly ReadDocument[]): Pick<EditPlan, "question" | "review"> {
+  const [first, other] = documents;
+  return {
+    question:
+      first && !other
+        ? text("Delete the document {0}?", shownId(first.target))
+        : text("Delete {0} documents?", count(documents.length)),
+    review: reviewNames(
+      text("Documents to delete"),
+      documents.map(({ target }) => `${fullName(target)}  ${shownId(target)}`),
+    ),
+  };
+}
+
+/** @param deleteOne checks a document, and sends the condition on which the server deletes it */
+async function deleteEach(
+  context: MongodbEditContext,
+  documents: readonly ReadDocument[],
+  warnings: readonly Text[],
+  deleteOne: (one: ReadDocument, send: (condition: Fields) => Promise<void>) => Promise<void>,
+): Promise<DraftOutcome<MongodbEditContext>> {
+  const tally = new Tally();
+  tally.warn(...warnings);
+  await tally.each(
+    documents,
+    context.signal,
+    (one) =>
+      deleteOne(one, (condition) => {
+        const { address, target } = one;
+        // Refreshes the rows after an unconfirmed deletion too.
+        tally.change({ ...address, path: address.path.slice(0, -1) }, address);
+        const deletes = [{ ...condition, limit: 1 }];
+        return sendWrite(context, target, { delete: stringValue(target.collection), deletes });
+      }),
+    (error, { target }) => notDeleted(error, target),
+    (rest) => text("Did not delete {0}.", portion(rest.length, documents.length, "documents")),
+  );
+  const [first, other] = documents;
+  const done =
+    first && !other
+      ? text("The document {0} was deleted.", shownId(first.target))
+      : plural(tally.succeeded, "1 document was deleted.", "{0} documents were deleted.");
+  return tally.outcome(tally.succeeded ? [done] : []);
+}
 
 async function readSelected(
   context: MongodbEditContext,

@@ -23,7 +23,9 @@ export interface ReadDocument {
   readonly document: Buffer;
 }
 
-/** Keeps the documents that the search finds in exactly this version. Rejects if that is undecided for one. */
+/**
+ * Keeps the documents that the search finds, each in the version that was tested. Rejects if that is undecided for one.
+ */
 export async function selectMatching(
   context: MongodbEditContext,
   documents: readonly ReadDocument[],
@@ -48,18 +50,36 @@ async function selectResults(
   if (!name) return [];
   const leading = findLeadingDocument(typed, name);
   const statement = parseStatement(typed, name, leading && (await isOwnFilter({ queries, name }, leading, signal)));
-  const found = new Set<ReadDocument>();
+  // A busy document has changed since it was read. Its newer version counts, unless a stage may have made the result.
+  const isResultOf = keepsDocuments(statement.pipeline)
+    ? haveSameId
+    : (one: Buffer, other: Buffer) => one.equals(other);
+  const found = new Map<ReadDocument, Buffer>();
   for (let pending = documents; pending.length; ) {
     const ids = { _id: { $in: pending.flatMap(({ document }) => valueAt(document, "_id") ?? []) } };
     const command = { ...narrowStatement(name, statement, ids, pending.length), maxTimeMS: queries.time() };
     const { documents: results, isComplete } = await queries.first(name.db, command, signal);
-    for (const one of pending) if (results.some((result) => result.equals(one.document))) found.add(one);
+    for (const one of pending) {
+      const result = results.find((result) => isResultOf(result, one.document));
+      if (result) found.set(one, result);
+    }
     const rest = pending.filter((one) => !found.has(one));
     // A response ends at 16 MB.
     pending = isComplete || rest.length === pending.length ? [] : rest;
   }
-  return documents.filter((one) => found.has(one));
+  return documents.flatMap((one) => {
+    const document = found.get(one);
+    return document ? { ...one, document } : [];
+  });
 }
+
+function haveSameId(one: Buffer, other: Buffer): boolean {
+  const [id, otherId] = [valueAt(one, "_id"), valueAt(other, "_id")];
+  return id !== undefined && id.type === otherId?.type && id.bytes.equals(otherId.bytes);
+}
+
+const keepsDocuments = (pipeline: readonly Buffer[] = []): boolean =>
+  pipeline.every((stage) => ["$match", "$sort", "$skip", "$limit"].some((name) => valueAt(stage, name)));
 
 /** Builds the command for those results of a statement that also pass `ids`. A limit still counts the other results. */
 function narrowStatement(name: CollectionName, statement: Statement, ids: Fields, expected: number): Fields {
