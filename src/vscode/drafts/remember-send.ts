@@ -1,5 +1,5 @@
 import type { Address } from "../../core/address";
-import type { EditSource } from "../../core/contract/edit";
+import type { EditPlan, EditSource } from "../../core/contract/edit";
 import { formatSendTime } from "../../core/edits/sent-before";
 import { text } from "../../core/text";
 import type { SentRecords } from "../../observer/edits/transfer/sent-records";
@@ -20,14 +20,17 @@ export const rememberingSend = (
     const record = { topic, partition: Number(partition), offset: BigInt(offset) };
     const history = sent.openHistory(opened, target);
     const at = history.findSent(record, to);
-    return {
-      ...plan,
-      ...(at !== undefined && { summary: text("This record was already sent to {0} at {1}.", to, formatSendTime(at)) }),
+    const remembering = (one: EditPlan): EditPlan => ({
+      ...one,
       async apply(...steps) {
-        const outcome = await plan.apply(...steps);
+        const outcome = await one.apply(...steps);
         if (outcome.appended?.length) history.add([record], to);
-        return outcome;
+        return outcome.rest ? { ...outcome, rest: remembering(outcome.rest) } : outcome;
       },
+    });
+    return {
+      ...remembering(plan),
+      ...(at !== undefined && { summary: text("This record was already sent to {0} at {1}.", to, formatSendTime(at)) }),
     };
   },
 });

@@ -39,6 +39,21 @@ describe("edits of a Kafka topic that another client keeps writing to", () => {
     assert.deepEqual([done.map(say), failed], [[`The topic ${busy} was deleted.`], []]);
   });
 
+  it("offers to produce a key of a compacted topic anyway", async () => {
+    const topic = await newTopic("compacted", 1, { "cleanup.policy": "compact" });
+    const plan = await editor.edits.plan("produce", [at("topics", topic)], { key: "k", value: "ours" }, NEVER);
+    await write(topic);
+    const { rest, done } = await apply(plan);
+    assert.deepEqual(done, []);
+    assert.ok(rest);
+    assert.equal(say(rest.button), "Produce Anyway");
+    assert.match(planned(rest), /also discards what another client writes to these keys until then: k\./);
+    await write(topic);
+    assert.deepEqual((await apply(rest)).failed, []);
+    const values = (await editor.records(topic)).map(({ value }) => `${Buffer.from(value ?? [])}`);
+    assert.deepEqual(values, ["ours", "theirs", "theirs"]);
+  });
+
   it("does not delete anyway a topic that has replaced it", async () => {
     const topic = await newTopic("replaced");
     const plan = await editor.edits.plan("deleteTopic", [at("topics", topic)], {}, NEVER);

@@ -7,7 +7,7 @@ import { requireAccepted } from "../../../../src/core/edits/side-losses";
 import { inEnglish } from "../../../../src/core/text";
 import { DAY_MS } from "../../../../src/core/time-units";
 import { planned, told } from "../../../support/editor";
-import { NEVER } from "../../../support/session";
+import { NEVER, say } from "../../../support/session";
 import { apply, Editor, toExport } from "../edits/editor";
 import { Librdkafka } from "../librdkafka";
 import { at } from "../opened";
@@ -101,7 +101,10 @@ describe("what an import into a topic foresees", () => {
     );
     const outcome = await apply(plan);
     assert.match(told(outcome).join(" "), /Sent 3 of 4 records.*Another client has written these keys.*: b\./);
-    assert.deepEqual(told(await apply(outcome.rest ?? assert.fail())), ["Sent 1 record."]);
+    assert.ok(outcome.rest);
+    assert.equal(say(outcome.rest.button), "Import Anyway");
+    await tools.produce(topic, [{ key: "b", value: "theirs again" }]);
+    assert.deepEqual(told(await apply(outcome.rest)), ["Sent 1 record."]);
   });
 
   it("checks the size of a record in the codec of the topic", async () => {

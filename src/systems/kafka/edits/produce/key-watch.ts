@@ -1,6 +1,7 @@
 import { shown } from "../../../../core/bytes";
 import { getOrCreate } from "../../../../core/collections/group-by";
-import { text } from "../../../../core/text";
+import { Failure } from "../../../../core/failure";
+import { advise, type Text, text } from "../../../../core/text";
 import { abbreviateNames } from "../../../../core/wording/abbreviate-names";
 import { DigestMap } from "../../../kit/transfer/digest-map";
 import type { Cluster } from "../../client/cluster";
@@ -9,11 +10,32 @@ import { LATEST, listOffsets, partitionText } from "../../client/offsets";
 import { ErrorCode, responseFailure } from "../../client/protocol/errors";
 import { readPage } from "../../records/read-page";
 import type { KafkaEditContext } from "../context";
-import { outdatedPlan } from "../planned-topic";
 import { optionalRead } from "./topic-sample";
 import { nothingWritten } from "./write-record";
 
 const MAX_SHOWN_KEY_BYTES = 100;
+
+/** The states of a key that another client has written. */
+const [WRITTEN, REPORTED] = [1, 2];
+
+/** Another client has written keys since the plan. */
+export class KeysWritten extends Failure {
+  /** For the plan that writes these keys anyway. */
+  readonly warning: Text;
+
+  constructor(what: Text, names: Text | string) {
+    super({
+      code: "changed",
+      what,
+      why: text(
+        "Another client has written these keys in the meantime, and compaction would discard its values: {0}.",
+        names,
+      ),
+      fix: advise(text("“Continue…” writes them anyway."), { outside: "Start again to see a new plan." }),
+    });
+    this.warning = text("Compaction also discards what another client writes to these keys until then: {0}.", names);
+  }
+}
 
 /** In a compacted topic, a record destroys its key's value. This finds the keys that others have written since a plan. */
 export class KeyWatch {
@@ -36,19 +58,15 @@ export class KeyWatch {
     return ends && new KeyWatch(topic, positions);
   }
 
-  /** Rejects if another client has written one of these keys. It does so once for each write, so that the user can go on. */
+  /** Rejects if another client has written one of these keys. It does so once for each key, so that the user can go on. */
   async assertUnwritten(context: KafkaEditContext, partition: number, keys: readonly Buffer[]): Promise<void> {
     await this.catchUp(context, partition);
-    const contested = keys.filter((key) => this.written.get(key, partition) && this.written.set(key, 0, partition));
+    const contested = keys.filter(
+      (key) => this.written.get(key, partition) === WRITTEN && this.written.set(key, REPORTED, partition),
+    );
     if (!contested.length) return;
     const names = abbreviateNames(contested.map((key) => shown(key.subarray(0, MAX_SHOWN_KEY_BYTES))));
-    throw outdatedPlan(
-      nothingWritten(this.topic.name, partition),
-      text(
-        "Another client has written these keys in the meantime, and compaction would discard its values: {0}.",
-        names,
-      ),
-    );
+    throw new KeysWritten(nothingWritten(this.topic.name, partition), names);
   }
 
   noteOwn(partition: number, first: bigint, count: number): void {
@@ -70,7 +88,7 @@ export class KeyWatch {
       if (afterOwn === undefined) {
         const to = [...own.keys()].find((first) => first > from && first < end) ?? end;
         const page = await context.look((cluster) => readPage(cluster, { topic, topicId, partition, from, to }));
-        for (const { key } of page.records) if (key) this.written.set(Buffer.from(key), 1, partition);
+        for (const { key } of page.records) if (key) this.written.add(Buffer.from(key), WRITTEN, partition);
         from = page.next;
       } else {
         own.delete(from);

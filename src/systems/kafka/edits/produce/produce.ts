@@ -1,9 +1,10 @@
 import { isReadable } from "../../../../core/bytes";
-import type { EditInput, ValuePreview } from "../../../../core/contract/edit";
+import type { EditInput, EditStep, ValuePreview } from "../../../../core/contract/edit";
+import { NO_OUTCOME } from "../../../../core/edits/edit-plan";
 import { asRoutine } from "../../../../core/edits/routine";
 import { Failure } from "../../../../core/failure";
 import { size, type Text, text } from "../../../../core/text";
-import { type EditDraft, invalid, readContentAnswer, typed, unusable } from "../../../kit/edits";
+import { type CheckedDraft, type EditDraft, invalid, readContentAnswer, typed, unusable } from "../../../kit/edits";
 import { arePairs, HEADERS, headerPreviews, parsePairs } from "../../../kit/pairs";
 import { isLed, needPartition, type Topic } from "../../client/metadata";
 import { recordValueSource } from "../../records/record-decoder";
@@ -12,7 +13,7 @@ import { describeOwners } from "../topic-owner";
 import { compactionLoss, isCompacted, KeyTally, keyRequired } from "./compaction";
 import { type EncodedPart, encodePart, findBinaryExample, scalarRule } from "./encode-part";
 import { keyPlacer, type Placement, unclearPartition } from "./key-placement";
-import { KeyWatch } from "./key-watch";
+import { KeysWritten, KeyWatch } from "./key-watch";
 import { areKeyed, compareWithNeighbors } from "./neighbors";
 import type { NewRecord } from "./record-batch";
 import { detectFraming, isNoSchema, SCHEMA_OF, schemaInput } from "./registry-format";
@@ -124,10 +125,26 @@ export async function recordPlan(
   const isGuessed = placement !== undefined && placement.basis !== "observed";
   // Without a sample, the user may not read the topic.
   const watch = compacted && sample ? await KeyWatch.start(context, topic) : undefined;
-  return {
+  const write = (now: KafkaEditContext, progress: (step: EditStep) => void) => {
+    progress({ text: text("Writing to {0}, partition {1}", topic.name, partition) });
+    const byKey = key !== undefined && wanted === "";
+    return writeRecord(now, { topic, partition, byKey }, { ...record, timestamp: BigInt(Date.now()) });
+  };
+  const common = {
     question: text("Write a record to {0}, partition {1}?", topic.name, partition),
     destroys: compactionLoss([{ topic: topic.name, compacted, keys: new KeyTally().add(record) }]),
     undo: NO_UNDO_OF_RECORDS,
+  };
+  const draftAnyway = ({ warning }: KeysWritten): CheckedDraft<KafkaEditContext> => ({
+    ...common,
+    sideEffects: [warning],
+    writes: [],
+    detail: [],
+    button: text("Produce Anyway"),
+    run: write,
+  });
+  return {
+    ...common,
     sideEffects: [
       ...(await listConcerns(context, planned)),
       ...(placement?.basis === "observed" && placement.partition !== partition
@@ -150,15 +167,12 @@ export async function recordPlan(
     lacksConditionalWrite: watch !== undefined,
     button: text("Produce"),
     connect: (now) => now.connect(needPartition(topic, partition).leader, "Produce"),
-    async run(now, progress) {
-      progress({ text: text("Writing to {0}, partition {1}", topic.name, partition) });
-      const byKey = key !== undefined && wanted === "";
+    run(now, progress) {
       const compare = async () => key && watch?.assertUnwritten(now, partition, [Buffer.from(key.bytes)]);
-      return writeRecord(
-        comparing(now, compare),
-        { topic, partition, byKey },
-        { ...record, timestamp: BigInt(Date.now()) },
-      );
+      return write(comparing(now, compare), progress).catch((error: unknown) => {
+        if (!(error instanceof KeysWritten)) throw error;
+        return { ...NO_OUTCOME, failed: [error], rest: draftAnyway(error) };
+      });
     },
   };
 }

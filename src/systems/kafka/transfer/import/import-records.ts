@@ -11,6 +11,7 @@ import { foreignResumePoint } from "../../../kit/transfer/resume";
 import { addressIn } from "../../call-context";
 import { type KafkaEditContext, type KafkaEditOptions, withEditContext } from "../../edits/context";
 import { compactionLoss } from "../../edits/produce/compaction";
+import { KeysWritten } from "../../edits/produce/key-watch";
 import { locateRecord, NO_UNDO_OF_RECORDS } from "../../edits/produce/write-record";
 import { describeOwners } from "../../edits/topic-owner";
 import { openRecordFile } from "../files/open-file";
@@ -238,6 +239,13 @@ async function applyImport(
     appended: [...sender.lastOffsets].map(([{ destination, partition }, offset]) =>
       locateRecord(context, destination.topic.name, partition, offset),
     ),
-    rest: unsent ? buildDraft({ ...plan, sideEffects }) : undefined,
+    rest: unsent ? draftRest({ ...plan, sideEffects }, failure?.cause) : undefined,
   };
+}
+
+/** @param obstacle why the import has stopped */
+function draftRest(plan: PlannedImport, obstacle: unknown): CheckedDraft<KafkaEditContext> {
+  if (!(obstacle instanceof KeysWritten)) return buildDraft(plan);
+  const draft = buildDraft({ ...plan, sideEffects: [obstacle.warning, ...plan.sideEffects] });
+  return { ...draft, button: text("{0} Anyway", draft.button) };
 }
