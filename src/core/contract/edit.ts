@@ -254,8 +254,11 @@ export interface EditPlan {
   readonly skipsExisting?: boolean;
   /** True if an import has records older than the retention, which the option `newTimestamps` would keep. */
   readonly hasExpiredRecords?: boolean;
-  /** How many records of a replay were sent before, if any. The option `skipsSent` would leave them out. */
-  readonly repeats?: "some" | "all";
+  /**
+   * How many records of a replay were sent before, if any; "single" if it has only that one. The `summary` then warns of
+   * it, and the option `skipsSent` would leave them out.
+   */
+  readonly repeats?: "some" | "all" | "single";
   /** A list that “Show Details” opens as a document, such as the matching keys or the new offsets. */
   readonly review?: {
     readonly title: Text;

@@ -54,6 +54,7 @@ type PlanEffects = Pick<
   EditPlan,
   | "undo"
   | "summary"
+  | "repeats"
   | "destroys"
   | "sideLosses"
   | "sideEffects"
@@ -73,9 +74,10 @@ export function layOutPlan(plan: PlanEffects): Required<MessageLayout> {
   const { undo, summary, destroys, sideLosses = [], sideEffects, writes, warnings = [], detail, review } = plan;
   const previews = writes.flatMap((value) => previewLines(value, MAX_PREVIEW_CHARACTERS, writes.length === 1));
   const isLossShown = losesOnlyOldValue(destroys) && writes.some(({ changes }) => changes?.length);
+  const summaries = summary ? [summary] : [];
   const lines = [
-    ...describeUndoLimit(undo),
-    ...(summary ? [summary] : []),
+    // That records were sent before is the one reason not to send them.
+    ...(plan.repeats ? [...summaries, ...describeUndoLimit(undo)] : [...describeUndoLimit(undo), ...summaries]),
     ...sideLosses.map(({ what }) => what),
     // That nothing is lost must not precede a side effect, which may be just as permanent.
     ...(destroys.kind === "nothing"

@@ -85,8 +85,8 @@ export async function draftImport(
   return {
     ...buildDraft({ session, file, router, digest, destroys, sideEffects, sideLosses }),
     ...(repeated > 0 && {
-      summary: describeSentBefore(repeated, sent.at),
-      repeats: repeated < countUnsent(router.lanes) ? "some" : "all",
+      summary: describeSentBefore(repeated, countUnsent(router.lanes), sent.at),
+      repeats: repeated < countUnsent(router.lanes) ? "some" : repeated === 1 ? "single" : "all",
     }),
     hasExpiredRecords: topics.some(({ retention }) => retention.expired > 0),
     ...(routes.length === 1 && { question: text("Send {0} again?", routes[0]?.[0] ?? "") }),

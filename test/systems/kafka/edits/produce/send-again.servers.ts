@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { servers } from "../../../../../dev/servers/shared";
 import { utf8 } from "../../../../../src/core/bytes";
+import { planLines } from "../../../../../src/core/edits/edit-plan";
 import { SentRecords } from "../../../../../src/observer/edits/transfer/sent-records";
 import { planned } from "../../../../support/editor";
 import { say } from "../../../../support/session";
@@ -65,6 +66,9 @@ describe("sending records again to a real Kafka", () => {
     assert.equal(first.repeats, undefined);
     await apply(first);
     assert.equal((await plan("ac")).repeats, "all");
+    const single = await plan("a");
+    assert.equal(single.repeats, "single");
+    assert.match(planLines(single).map(say).join("\n"), /^This record was already sent at \d/);
     const again = await plan("abc");
     assert.equal(again.repeats, "some");
     assert.match(planned(again), /2 of these were already sent, last at \d/);

@@ -79,7 +79,7 @@ async function send(context: FeatureContext, selection: Selection, connection: A
   let sendsOthers = false;
   const offerSkip = ({ repeats }: EditPlan) =>
     repeats && {
-      title: repeats === "all" ? l10n.t("Skip Them") : l10n.t("Skip Those Sent…"),
+      title: { single: l10n.t("Skip It"), all: l10n.t("Skip Them"), some: l10n.t("Skip Those Sent…") }[repeats],
       async run() {
         sendsOthers = repeats === "some";
       },
