@@ -26,7 +26,7 @@ import {
   typedPath,
 } from "./changes";
 import { relocationEffects, tableAdditionEffects } from "./dependents";
-import { assertNoWriter, assertSameOrGrown, findWriters } from "./open-files";
+import { assertNoWriter, assertSameOrGrown, findWriters, predictBrokenWriters } from "./open-files";
 import { rename } from "./rename";
 import { ChangeJournal, type NotedChange, toRevision } from "./undo/notes";
 
@@ -154,13 +154,12 @@ export const renaming: HdfsEditKind = {
     assertUsable(name, nameProblem(name));
     const to = [...from.slice(0, -1), name];
     if (await statusAt(context, to)) throw alreadyThere(to);
-    const { open, ...writers } = await findWriters(context, [target]);
     return {
       question: text("Rename {0} to {1}?", showPath(from), name),
       destroys: OBVIOUSLY_NO_LOSS,
       undo: UNDO_FROM_STATE,
       lacksConditionalWrite: true,
-      ...writers,
+      ...(await predictBrokenWriters(context, [target])),
       sideEffects: await relocationEffects(context, [target]),
       writes: [],
       detail: [text("Programs that use the old path will no longer find it.")],
