@@ -19,7 +19,7 @@ export function readJarEntry(jar: string, matches: RegExp): Buffer | undefined {
     const end = tail.lastIndexOf(Buffer.from([0x50, 0x4b, 0x05, 0x06]));
     if (end < 0 || tail.readUInt32LE(end) !== END_OF_DIRECTORY) throw new Error(`${jar} is not a jar.`);
     const directory = bytes(tail.readUInt32LE(end + 16), tail.readUInt32LE(end + 12));
-    for (let at = 0; at < directory.length && directory.readUInt32LE(at) === CENTRAL_ENTRY; ) {
+    for (let at = 0; at < directory.length && directory.readUInt32LE(at) === CENTRAL_ENTRY;) {
       const nameLength = directory.readUInt16LE(at + 28);
       if (matches.test(directory.toString("utf8", at + 46, at + 46 + nameLength))) {
         const header = directory.readUInt32LE(at + 42);

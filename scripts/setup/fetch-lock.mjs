@@ -11,7 +11,7 @@ import { execute } from "./commands.mjs";
 export function withFetchLock(folder, work) {
   const lock = join(folder, "lock");
   mkdirSync(folder, { recursive: true });
-  for (let hasSaid = false; !claim(lock); ) {
+  for (let hasSaid = false; !claim(lock);) {
     const pid = findHolder(lock);
     if (pid) {
       if (!hasSaid)

@@ -27,7 +27,7 @@ export async function* readPages<P extends Page>(
   { limit, pageSize, ...scan }: Paging,
 ): AsyncGenerator<P> {
   let cursor: string | undefined;
-  for (let left = limit; left > 0; ) {
+  for (let left = limit; left > 0;) {
     const request = { limit: Math.min(left, pageSize), ...(cursor !== undefined && { cursor }) };
     const page = await (operation === "list" ? finishScan(call, request, scan) : call(request));
     yield page;

@@ -71,7 +71,7 @@ export function showBeginning(bytes: Uint8Array, length: number): string {
   if (ascii !== undefined) return shown(ascii);
   // A character has at most four bytes, and a control character is shown as at least two.
   let end = 0;
-  for (let left = length; left > 0 && end < 4 * length; )
+  for (let left = length; left > 0 && end < 4 * length;)
     if (!isContinuation(bytes[++end])) left -= (bytes[end - 1] as number) < 0x20 ? 2 : 1;
   return shown(bytes.subarray(0, end));
 }

@@ -40,7 +40,7 @@ export function parseStep(step: string): { readonly format: string; readonly opt
   if (format === undefined || list === undefined) return { format: step };
   const names: readonly OptionName[] = format === "csv" ? OPTION_NAMES : ["encoding"];
   const options: TextOptions = {};
-  for (let rest = list.trim(); rest !== ""; ) {
+  for (let rest = list.trim(); rest !== "";) {
     const [all = rest, written = rest, single, double, bare = ""] = OPTION.exec(rest) ?? [];
     const name = names.find((known) => known === written);
     if (!name)

@@ -58,8 +58,7 @@ export function isoTimeOfDay(value: number | bigint, digits: Digits): string {
 
 /** The kind of date or time that a number stands for. The unit of a time is 10^-digits seconds. */
 export type TimeType =
-  | { readonly kind: "date" }
-  | { readonly kind: "time" | "timestamp" | "local-timestamp"; readonly digits: 3 | 6 | 9 };
+  { readonly kind: "date" } | { readonly kind: "time" | "timestamp" | "local-timestamp"; readonly digits: 3 | 6 | 9 };
 
 export function timeText(value: number | bigint, type: TimeType): string {
   if (type.kind === "date") return isoDate(value);

@@ -28,7 +28,7 @@ export class Heap<T> {
 
   private up(at: number): void {
     const { items } = this;
-    for (let child = at; child > 0; ) {
+    for (let child = at; child > 0;) {
       const parent = (child - 1) >> 1;
       if (this.compare(items[child] as T, items[parent] as T) <= 0) return;
       this.swap(child, parent);
@@ -38,7 +38,7 @@ export class Heap<T> {
 
   private down(): void {
     const { items } = this;
-    for (let parent = 0; ; ) {
+    for (let parent = 0; ;) {
       let last = parent;
       for (const child of [parent * 2 + 1, parent * 2 + 2])
         if (child < items.length && this.compare(items[child] as T, items[last] as T) > 0) last = child;

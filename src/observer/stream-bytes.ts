@@ -19,7 +19,7 @@ export async function streamBytes(
   if (streamed) return streamed;
   const end = range.offset + range.length;
   let first: Pick<DocumentPart, "total" | "modified"> | undefined;
-  for (let { offset } = range; ; ) {
+  for (let { offset } = range; ;) {
     const length = Math.min(PART_BYTES, end - offset);
     const part = await sessions.read(address, { offset, length }, signal);
     const { bytes, total, modified, begin = offset } = part;

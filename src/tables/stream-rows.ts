@@ -20,7 +20,7 @@ export async function streamRows(
   signal: AbortSignal,
 ): Promise<Rows> {
   let gaps: readonly Gap[] = [];
-  for (let first = from; ; ) {
+  for (let first = from; ;) {
     const columns = wanted ?? [...table.columns.keys()];
     for await (const batch of readBatches(table, { first, columns, isTransient: true }, signal)) {
       if (!wanted && table.columns.length > columns.length) break;

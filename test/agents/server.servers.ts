@@ -126,7 +126,7 @@ describe("the MCP server", () => {
       .select(0)
       .exec();
     const found: string[] = [];
-    for (let address: string | undefined = `${REDIS}/1/queue`; address; ) {
+    for (let address: string | undefined = `${REDIS}/1/queue`; address;) {
       const { lines, pages } = await mcp.readAll("read", { address });
       assert.match(pages.at(-1)?.head[0] ?? "", /^Status: partial/);
       found.push(...(lines.join().match(/member \d+/g) ?? []));

@@ -13,7 +13,7 @@ export async function bareListing(url: string, directory: string, entries: numbe
     });
   const begin = performance.now();
   let seen = 0;
-  for (let after = "", remaining = 1; remaining; ) {
+  for (let after = "", remaining = 1; remaining;) {
     const query = after && `&startAfter=${encodeURIComponent(after)}`;
     const answer = JSON.parse(await ask(`/webhdfs/v1/${directory}?op=LISTSTATUS_BATCH${query}`)) as Batch;
     const { partialListing, remainingEntries } = answer.DirectoryListing;

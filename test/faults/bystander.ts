@@ -21,7 +21,7 @@ export class Bystander {
   watch(): () => Promise<number> {
     const first = this.waits.length;
     return async () => {
-      for (const seen = this.waits.length; this.waits.length === seen && !this.over; ) await pause(INTERVAL);
+      for (const seen = this.waits.length; this.waits.length === seen && !this.over;) await pause(INTERVAL);
       assert.equal(this.failure, undefined, String(this.failure));
       return Math.max(...this.waits.slice(first));
     };

@@ -132,7 +132,7 @@ async function search(session: Session, collection: string, query: SearchQuery) 
   const filter = compileFilter({ ...query, timeZone: "Europe/Berlin" });
   const address = child(root("p", "mongodb"), "filters", collection);
   const hits: string[] = [];
-  for (let cursor: string | undefined; ; ) {
+  for (let cursor: string | undefined; ;) {
     const step = (await session.search?.search(address, { filter, limit: 1_000, cursor }, NEVER)) ?? assert.fail();
     hits.push(...step.hits.map((hit) => `${hit.address.path.at(-1)} ${hit.item.text("value")}`));
     ({ cursor } = step);

@@ -146,7 +146,7 @@ function writeChunk(random: Random, kind: Kind, rows: number, isOptional: boolea
   const pages = [writePage(2, [7, STRUCT, dictionary], Buffer.concat(entries), isGzip)];
   const lengths = kind.isRepeated && Array.from({ length: rows }, () => choose(random, [0, 1, 2, 9]));
   const items = lengths?.flatMap((length) => (length ? [...Array(length).keys()] : -1));
-  for (let left = items?.length ?? rows; left > 0; ) {
+  for (let left = items?.length ?? rows; left > 0;) {
     const count = 1 + random(left);
     const nulls = isOptional ? choose(random, [0, 0, 3, 10]) : 0;
     const own = items?.splice(0, count);

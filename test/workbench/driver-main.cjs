@@ -50,7 +50,7 @@ class TreeLoads {
   async end() {
     this.#hasEnded = true;
     for (const { resolve } of this.#pending) resolve([]);
-    for (let seen; seen !== this.#requests; ) {
+    for (let seen; seen !== this.#requests;) {
       seen = this.#requests;
       for (let trip = 0; trip < 3; trip++) await executeCommand("noop");
     }

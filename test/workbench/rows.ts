@@ -24,8 +24,7 @@ export function isProfile({ level, label, description, expanded }: Row, name: st
 export function follow(rows: readonly Row[], path: readonly string[]): Row | undefined {
   const sorted = [...rows].sort((one, other) => one.index - other.index);
   const top = sorted.find(({ label }) => label === "Overview");
-  if (top && isProfile(top, path[0] ?? ""))
-    return path.length > 1 ? follow(sorted, path.slice(1)) : top;
+  if (top && isProfile(top, path[0] ?? "")) return path.length > 1 ? follow(sorted, path.slice(1)) : top;
   let parent: Row | undefined;
   for (const label of path) {
     const above: Row | undefined = parent;

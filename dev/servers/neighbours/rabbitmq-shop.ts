@@ -107,7 +107,7 @@ export async function fillShop({ dir, port }: Place): Promise<void> {
     });
   await channel.waitForConfirms();
   // The bank has refused a few payments.
-  for (let refused = 0; refused < 5; ) {
+  for (let refused = 0; refused < 5;) {
     const payment = await channel.get("payments");
     if (!payment) continue;
     channel.nack(payment, false, false);

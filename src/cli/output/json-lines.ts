@@ -79,7 +79,7 @@ export function* formatBatch(columns: readonly Column[], { count, vectors }: Bat
     }
     writer.writeRaw(writer.size > start ? ROW_END : EMPTY_ROW);
   };
-  for (let at = 0; at < count; ) {
+  for (let at = 0; at < count;) {
     while (at < count && writer.size < PIECE_BYTES) writeRow(at++);
     yield writer.take();
   }

@@ -7,16 +7,7 @@ import type { ContainerEngine } from "./engine";
 import type { EngineMaker } from "./engine-client";
 
 export type ContainerAction =
-  | "start"
-  | "exit"
-  | "pause"
-  | "unpause"
-  | "kill"
-  | "stop"
-  | "restart"
-  | "outOfMemory"
-  | "rename"
-  | "remove";
+  "start" | "exit" | "pause" | "unpause" | "kill" | "stop" | "restart" | "outOfMemory" | "rename" | "remove";
 
 export interface ContainerEvent {
   readonly action: ContainerAction;

@@ -98,7 +98,7 @@ class LineSplitter {
   constructor(private readonly take: (line: LogLine) => void) {}
 
   push(stream: number, bytes: Buffer): void {
-    for (let start = 0; start < bytes.length; ) {
+    for (let start = 0; start < bytes.length;) {
       const newline = bytes.indexOf(0x0a, start);
       const end = newline < 0 ? bytes.length : newline;
       const begun = this.unfinished.get(stream) ?? Buffer.alloc(0);

@@ -87,7 +87,7 @@ export class JsonWriter {
     let initial = 0;
     // The bundle turns constants into variables, which each iteration would load and check.
     const isCopied = IS_COPIED;
-    for (let at = from; at < to; ) {
+    for (let at = from; at < to;) {
       let code = json[at++] as number;
       if (code <= SPACE) continue;
       // NaN gets quotes, and an object lists the names that are numbers first.

@@ -21,7 +21,7 @@ export function addBlock(block: Uint8Array, output: Output, offset = 0, start = 
  * speed: a byte beyond the end is NaN, and so is every sum with it.
  */
 export function addSequences(block: Uint8Array, output: Output, offset: number, start: number): void {
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const token = block[at++] ?? Number.NaN;
     let literals = token >> 4;
     if (literals === 15) for (let byte = 255; byte === 255; literals += byte) byte = block[at++] ?? Number.NaN;

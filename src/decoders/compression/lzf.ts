@@ -24,7 +24,7 @@ function decompressBlock(block: Uint8Array, budget: Budget, isLevel2: boolean): 
       continue;
     }
     let length = (token >> 5) + 2;
-    for (let hasMore = token >> 5 === 7; hasMore; ) {
+    for (let hasMore = token >> 5 === 7; hasMore;) {
       const more = reader.uint8();
       length += more;
       hasMore = isLevel2 && more === 255;

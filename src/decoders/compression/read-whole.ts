@@ -26,7 +26,7 @@ export async function readWhole(source: ByteSource, maxBytes: number, signal: Ab
 }
 
 async function* readParts(source: ByteSource, signal: AbortSignal): AsyncGenerator<Uint8Array> {
-  for (let offset = 0; ; ) {
+  for (let offset = 0; ;) {
     const part = await source.read(offset, STEP_BYTES, signal);
     if (part.length === 0) return;
     offset += part.length;

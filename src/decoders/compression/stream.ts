@@ -44,7 +44,7 @@ export function decompressedSource(file: ByteSource, compression: Compression): 
       [bytes, begin] = [new Uint8Array(), 0];
     }
     const parts: Uint8Array[] = [];
-    for (let at = offset; at < offset + length; ) {
+    for (let at = offset; at < offset + length;) {
       throwIfAborted(signal);
       if (slice.isOver) await slice.next(signal);
       if (at < begin + bytes.length) {
@@ -94,7 +94,7 @@ function joinInto(target: Uint8Array, parts: readonly Uint8Array[]): Uint8Array 
 }
 
 async function* readChunks(file: ByteSource, now: Now): AsyncGenerator<Uint8Array> {
-  for (let offset = 0; offset < file.size; ) {
+  for (let offset = 0; offset < file.size;) {
     const chunk = await file.read(offset, PIECE, now.signal);
     if (chunk.length === 0) return;
     offset += chunk.length;

@@ -30,7 +30,7 @@ function* scanFrame(start: number): Scan {
   else if (magic === FRAME_MAGIC) {
     const { window, dictionary, contentSize, checksum } = fieldLengths(yield at);
     at += 1 + window + dictionary + contentSize;
-    for (let isLast = false; !isLast; ) {
+    for (let isLast = false; !isLast;) {
       const header = yield* scanInteger(at, 3);
       isLast = (header & 1) !== 0;
       at += 3 + (((header >> 1) & 3) === RLE_BLOCK ? 1 : header >> 3);

@@ -98,7 +98,7 @@ export class FilePlan {
         continue;
       }
       const lastRead = { start, end: start };
-      for (let at = start; at < end; ) {
+      for (let at = start; at < end;) {
         const length = Math.min(maxBytes, Math.max(firstBytes, at - start));
         // A small rest is not worth a request.
         const next = end - at - length < length / 4 ? end : at + length;

@@ -98,7 +98,7 @@ export function unknownValue(reader: Reader, wire: number): Decoded {
 export function readGroup(reader: Reader): Reader {
   const begin = reader.at;
   let end = begin;
-  for (let open = 1; open > 0; ) {
+  for (let open = 1; open > 0;) {
     end = reader.at;
     const { wire } = readTag(reader);
     if (wire === WIRE.group) open++;

@@ -11,7 +11,7 @@ export function javaString(bytes: Uint8Array): string | undefined {
 /** Decodes Java's modified UTF-8, in which NUL has two bytes, and a character beyond U+FFFF has six. */
 export function modifiedUtf8(bytes: Uint8Array): string | undefined {
   let text = "";
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const first = bytes[at++] ?? 0;
     if (first < 0x80) {
       text += String.fromCharCode(first);

@@ -135,7 +135,7 @@ function normalizeNumbers(value: Decoded): Decoded {
 /** The values of a key, with numbers in their shortest form. Undefined if it has a digest. */
 export function readKey(key: Buffer): readonly Decoded[] | undefined {
   const values: Decoded[] = [];
-  for (let at = 0; at < key.length; ) {
+  for (let at = 0; at < key.length;) {
     const first = key.readUInt8(at++);
     const tag = first < TAG.digits ? first : first & ~MAX_VALUE_BYTES;
     if (tag === TAG.digest) return undefined;

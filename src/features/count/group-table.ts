@@ -155,7 +155,7 @@ export class GroupTable {
   /** Visits the entries in the order in which they were added, and yields after every few. */
   *visit(visitor: Visitor): Generator<void> {
     for (const [index, { end }] of this.chunks.entries())
-      for (let at = 1; at < end; ) {
+      for (let at = 1; at < end;) {
         at = this.visitRange(index, at, Math.min(end, at + VISITED_BYTES), visitor);
         yield;
       }

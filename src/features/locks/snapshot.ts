@@ -243,8 +243,7 @@ export interface Quorum {
  * `count` is a lower bound.
  */
 export type Waiters =
-  | "unknown"
-  | { readonly count: number; readonly exact: boolean; readonly order?: readonly Waiter[] };
+  "unknown" | { readonly count: number; readonly exact: boolean; readonly order?: readonly Waiter[] };
 
 export interface Waiter {
   readonly id: string;

@@ -26,7 +26,7 @@ export function findStringEnd(text: string, start: number, quote: string): numbe
 /** The end of the list or object that begins at `start`; the end of the text if it is not closed. */
 export function findBracketEnd(text: string, start: number): number {
   let depth = 0;
-  for (let at = start; at < text.length; ) {
+  for (let at = start; at < text.length;) {
     const char = text.charAt(at);
     const quote = "\\\"'".includes(char) ? matchAt(QUOTE, text, at) : undefined;
     at = quote ? findStringEnd(text, at, quote) : at + 1;

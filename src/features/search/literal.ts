@@ -115,7 +115,7 @@ function findByShifts(patterns: readonly Pattern[], occursAt: Test): SearchLiter
             table[pair] = Math.min(table[pair] ?? 0, last - at);
         }
   return (bytes, from) => {
-    for (let end = from + last; end < bytes.length; ) {
+    for (let end = from + last; end < bytes.length;) {
       const pair = ((bytes[end - back] as number) << 6) ^ (bytes[end] as number);
       const shift = shifts[pair] as number;
       // The usual step is a branch of its own, so that the processor need not wait for the table before it reads on.

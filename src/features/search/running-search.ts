@@ -274,7 +274,7 @@ export class RunningSearch {
     const { filter, partitions, sink } = this.plan;
     const { rate } = this;
     const before = this.read.records;
-    for (let state: SearchStep["state"] = "searching"; state === "searching" && this.follow; ) {
+    for (let state: SearchStep["state"] = "searching"; state === "searching" && this.follow;) {
       const request = { filter, partitions, sink, follow: true, limit: MAX_HITS, cursor: this.follow.cursor };
       const step = await this.step(request, signal);
       state = step.state;

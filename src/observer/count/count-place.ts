@@ -91,7 +91,7 @@ async function countItems(
   const search = { ...query.source, allowTrace, screen, filter, sink, order: "oldest", limit: 1 } as const;
   let paused: SearchStep | undefined;
   let origin: ReadSource | undefined;
-  for (let cursor: string | undefined; ; ) {
+  for (let cursor: string | undefined; ;) {
     const step = await observer.searchStep(address, { ...search, cursor }, signal);
     request.onProgress?.(step.progress);
     if (step.origin?.isReplica) origin = step.origin;

@@ -186,7 +186,7 @@ function restoreDecoded({ decodedFields }: DocumentPart, exact: string, typed: s
 function listFields(object: string): readonly { name: string; json: string; at: number }[] {
   const tokens = splitJson(object);
   const fields = [];
-  for (let index = 1; tokens[0]?.text === "{" && tokens[index + 1]?.text === ":"; ) {
+  for (let index = 1; tokens[0]?.text === "{" && tokens[index + 1]?.text === ":";) {
     const after = findValueEnd(tokens, index + 2);
     const at = tokens[index + 2]?.at ?? 0;
     const name: string = JSON.parse(tokens[index]?.text ?? "");

@@ -88,7 +88,7 @@ async function* readPages(
   signal: AbortSignal,
 ): AsyncGenerator<readonly Row[]> {
   let gaps: readonly Gap[] = [];
-  for (let first = 0; ; ) {
+  for (let first = 0; ;) {
     const { rows, end, coverage } = await table.rows(first, rowsAtOnce(table), signal).catch((error: unknown) => {
       // The previous page ended at this damage, and the warning names it.
       if (error instanceof DecodeError && gaps.some(({ why }) => isDeepStrictEqual(why, error.why)))

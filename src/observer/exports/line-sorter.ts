@@ -126,7 +126,7 @@ async function* mergeRuns<K>(
   const [left, right] = [await begin(earlier), await begin(later)];
   while (left.block || right.block) {
     const merged: Line<K>[] = [];
-    for (let size = 0; size < BLOCK_SIZE && (left.block || right.block); ) {
+    for (let size = 0; size < BLOCK_SIZE && (left.block || right.block);) {
       const one = left.block?.[left.at];
       const other = right.block?.[right.at];
       const side = !other || (one && compare(one.key, other.key) <= 0) ? left : right;

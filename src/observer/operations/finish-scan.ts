@@ -22,7 +22,7 @@ export async function finishScan<Page extends Pick<ApiPage, "coverage">>(
 ): Promise<Page> {
   const end = performance.now() + maxMs;
   let page = await list(request);
-  for (let idle = 0, last = ""; idle < MAX_IDLE_RESUMES && performance.now() < end; ) {
+  for (let idle = 0, last = ""; idle < MAX_IDLE_RESUMES && performance.now() < end;) {
     const scan = page.coverage.gaps.find(({ state }) => state === "scanning" || (resumesPaused && state === "resume"));
     if (!scan) break;
     // The sentence has the number of scanned names, while `coverage.read` counts only this page.

@@ -91,7 +91,7 @@ function rangeReader(readRange: ReadRange, listed: number, size?: number): ByteS
     const parts: Uint8Array[] = [];
     const end = Math.min(offset + length, size ?? Number.POSITIVE_INFINITY);
     // A server may return less than was requested.
-    for (let at = offset; at < end; ) {
+    for (let at = offset; at < end;) {
       const { bytes, next } = await readRange({ offset: at, length: end - at, total }, signal);
       if (bytes.length === 0) break;
       parts.push(bytes);

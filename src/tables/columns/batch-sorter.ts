@@ -75,14 +75,14 @@ export class BatchSorter {
       this.page = { values, doubles: estimates?.doubles, rejected: new Uint8Array(values.count) };
     }
     const { page, waiting } = this;
-    for (let end = rows.length; page.doubles && end > 0; ) {
+    for (let end = rows.length; page.doubles && end > 0;) {
       end = this.tighten(page.doubles, slots, rows, end);
       yield;
     }
     waiting.push({ batch, rows, page });
     // The cutoff lags behind by up to the length of `best`.
     let kept = 0;
-    for (let later = 0; page.doubles && later < this.best.length && kept < Math.min(waiting.length, MAX_WAITING); )
+    for (let later = 0; page.doubles && later < this.best.length && kept < Math.min(waiting.length, MAX_WAITING);)
       later += waiting.at(-++kept)?.rows.length ?? 0;
     yield* this.settle(kept);
   }
@@ -90,7 +90,7 @@ export class BatchSorter {
   /** Passes on all but the last `kept` batches. */
   *settle(kept = 0): Generator<void> {
     for (const one of this.waiting.splice(0, Math.max(0, this.waiting.length - kept)))
-      for (let from = 0; from < one.rows.length; ) {
+      for (let from = 0; from < one.rows.length;) {
         from = this.offer(one, from);
         if (this.top.isFull) yield* this.top.trim();
         yield;

@@ -96,7 +96,7 @@ export class Digits {
     const binade = bits.getFloat64(0);
     // Below a power of two, doubles are twice as dense.
     if (binade === size) return false;
-    for (const last = scale + 2; ++scale <= last; ) {
+    for (const last = scale + 2; ++scale <= last;) {
       const power = POWERS[scale] as number;
       const product = double * power;
       const whole = Math.round(product);

@@ -9,7 +9,7 @@ export function markSlots(text: TextRanges, finders: readonly Finder[], marks: U
   for (let slot = irregular?.indexOf(1) ?? -1; slot >= 0; slot = irregular?.indexOf(1, slot + 1) ?? -1)
     marks[slot] = mark;
   for (const next of finders)
-    for (let slot = 0; slot < count; ) {
+    for (let slot = 0; slot < count;) {
       const found = next(bytes, starts[slot] as number);
       if (found < 0) break;
       while (slot < count && (ends[slot] as number) <= found) slot++;

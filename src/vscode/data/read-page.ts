@@ -20,7 +20,7 @@ export async function readPage(table: Table, first: number, from: number, signal
   const only =
     width > MAX_REQUEST_COLUMNS ? [...table.columns.keys()].slice(from, from + MAX_REQUEST_COLUMNS) : undefined;
   const cells: (readonly DataCell[])[] = [];
-  for (let gaps: readonly Gap[] = []; ; ) {
+  for (let gaps: readonly Gap[] = []; ;) {
     const next = first + cells.length;
     const reading = table.rows(next, MAX_REQUEST_ROWS - cells.length, signal, only);
     const { rows, end, coverage } = await (next > 0 ? reading.catch(damaged) : reading);

@@ -69,7 +69,7 @@ export class ClusterFileSystem implements FileSystemProvider {
     return this.respond(uri, async (signal) => {
       const address = addressOfUri(uri);
       const entries: [string, FileType][] = [];
-      for (let cursor: string | undefined, more = true; more; ) {
+      for (let cursor: string | undefined, more = true; more;) {
         const request = { limit: settings.pageSize(), cursor };
         const page = await this.sessions.children(address, request, signal);
         for (const node of page.nodes) {

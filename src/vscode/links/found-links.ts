@@ -18,8 +18,7 @@ export interface FoundLink {
 
 /** An address, or what one of the “Go to…” commands takes: `orders-2@1042`. The ids are those of the system and its `GoTo`. */
 export type LinkTarget =
-  | { readonly address: string }
-  | { readonly system: string; readonly way: string; readonly typed: string };
+  { readonly address: string } | { readonly system: string; readonly way: string; readonly typed: string };
 
 /** A rule of the setting `links`: what matches `pattern` leads to `address`, in which `$1` is its first group. */
 export interface LinkRule {

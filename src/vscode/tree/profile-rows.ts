@@ -8,8 +8,7 @@ import { PRESERVE_FOCUS } from "../uris";
 
 /** A profile, or what is wrong with one in the settings. */
 export type ProfileRow =
-  | { readonly type: "profile"; readonly profile: Profile }
-  | { readonly type: "problem"; readonly problem: Problem };
+  { readonly type: "profile"; readonly profile: Profile } | { readonly type: "problem"; readonly problem: Problem };
 
 export const buildOverviewCommand = (profile: Profile): Command => ({
   command: `${SECTION}.${overview.show}`,

@@ -24,7 +24,7 @@ async function main([file = "", records = "", url = "", topic = ""]: readonly st
 /** Each stands behind its length in four bytes. */
 function valuesIn(content: Buffer): readonly Uint8Array[] {
   const values: Uint8Array[] = [];
-  for (let at = 0; at < content.length; ) {
+  for (let at = 0; at < content.length;) {
     const begin = at + 4;
     at = begin + content.readUInt32BE(at);
     values.push(content.subarray(begin, at));

@@ -25,7 +25,7 @@ const socket = connect(port, "127.0.0.1").setNoDelay();
 /** Refreshes without a pause, until the scans for streams and queues have ended. */
 async function discover(monitor: LagMonitor) {
   const times: number[] = [];
-  for (let isDone = false; !isDone; ) {
+  for (let isDone = false; !isDone;) {
     const { ms, result } = await timed(() => monitor.once(NEVER));
     assert.ok(times.push(ms) < 1_000, "The scan does not end.");
     isDone = !result.missing.length && !result.unchecked?.length;

@@ -86,7 +86,7 @@ async function fill({ server, topic, records }: Haystack, partitions: number): P
   const ends = await tool("GetOffsetShell", ["--bootstrap-server", bootstrap, "--topic", topic]).catch(() => "");
   if (ends.includes(`${topic}:`)) return;
   // The controller refuses to make 10,000 partitions at once.
-  for (let made = 0; made < partitions; ) {
+  for (let made = 0; made < partitions;) {
     const change = made ? "--alter" : "--create";
     made = Math.min(partitions, made + 5_000);
     await tool("TopicCommand", ["--bootstrap-server", bootstrap, change, "--topic", topic, "--partitions", `${made}`]);

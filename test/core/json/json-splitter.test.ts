@@ -12,7 +12,7 @@ function split(json: string, sizes: readonly number[]): unknown[] {
     const chunk = bytes.subarray(offset, offset + (sizes[index % sizes.length] ?? 1));
     offset += chunk.length;
     if (!chunk.length) assert.equal(splitter.findEnd(chunk, 0), -1);
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       if (!pieces.length && (isJsonSpace(chunk[at]) || chunk[at] === COMMA || chunk[at] === CLOSE_ARRAY)) {
         at++;
         continue;

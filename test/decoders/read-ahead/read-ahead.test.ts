@@ -51,7 +51,7 @@ async function find(table: Table, query: Partial<RowQuery<string>>) {
 async function pauseAt(server: DistantFiles, row: number, signal = NEVER) {
   const table = await server.openTable();
   const batches = readBatches(table, { first: 0, columns: [0] }, signal);
-  for (let read = 0; read < row; ) read += (await batches.next()).value.count;
+  for (let read = 0; read < row;) read += (await batches.next()).value.count;
   do await nextTurn();
   while (server.underWay.size > 0);
   return { table, batches };

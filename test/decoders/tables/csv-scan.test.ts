@@ -41,7 +41,7 @@ async function readAll(table: Table, request: ScanRequest, scans: boolean) {
     gaps.push(...batch.gaps);
   }
   const scanned = rows.length;
-  for (let isDone = false; !isDone; ) {
+  for (let isDone = false; !isDone;) {
     const page = await table.rows(request.first + rows.length, 10_000, signal).catch(damaged);
     rows.push(...page.rows);
     gaps.push(...page.coverage.gaps);

@@ -35,7 +35,7 @@ export function filesOf(contents: Readonly<Contents>): Files & { readonly seen: 
 /** Reads all pages, as an export does. */
 export async function scan(table: Pick<Table, "rows">, limit = 3) {
   const rows: Row[] = [];
-  for (let coverage = coverageOf(0); ; ) {
+  for (let coverage = coverageOf(0); ;) {
     const page = await table.rows(rows.length, limit, NEVER);
     assert.ok(page.rows.length <= limit && (page.end || page.rows.length > 0));
     rows.push(...page.rows);

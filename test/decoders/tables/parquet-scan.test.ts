@@ -69,7 +69,7 @@ async function scan(bytes: Buffer, limit: number) {
     return bytes.subarray(offset, offset + length);
   };
   const table = await openParquet({ size: bytes.length, read }, signal);
-  for (let next = 0; next !== table.total; ) {
+  for (let next = 0; next !== table.total;) {
     const { rows, coverage } = await table.rows(next, limit, signal);
     seen.warnings.push(...warningLines(coverage).map((line) => render(line, english())));
     for (const [at, row] of rows.entries())

@@ -120,7 +120,7 @@ export class Watched {
   }
 
   async untilSeen<T>(short: string, what: string, find: (group: GroupLag) => T | undefined): Promise<T> {
-    for (const end = Date.now() + TIMEOUT_MS; Date.now() < end; ) {
+    for (const end = Date.now() + TIMEOUT_MS; Date.now() < end;) {
       const group = this.group(short);
       const found = group && find(group);
       if (found) return found;

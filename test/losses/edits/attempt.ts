@@ -123,7 +123,7 @@ function chooseMoment(
 
 /** The server may still be working on a request whose response nobody waits for. */
 async function readAtRest({ read }: Editable): Promise<State> {
-  for (let after = await read(); ; ) {
+  for (let after = await read(); ;) {
     const before = after;
     after = await read();
     if (listChanges({ before, after }).size === 0) return after;

@@ -14,7 +14,7 @@ describe("the text in a packed file", () => {
   it("is read in parts that begin and end with a line, and miss nothing", async () => {
     const parts: string[] = [];
     const notices: string[] = [];
-    for (let part: string | undefined = ""; part !== undefined; ) {
+    for (let part: string | undefined = ""; part !== undefined;) {
       const preview = await read(lines, part);
       assert.ok(preview);
       parts.push(Buffer.from(preview.bytes).toString());

@@ -254,7 +254,7 @@ describe("a real Cassandra", () => {
       Array.from({ length: ROWS }, (_, index) => `${index}`),
     );
     const numbers: number[] = [];
-    for (let part: string | undefined = ""; part !== undefined; ) {
+    for (let part: string | undefined = ""; part !== undefined;) {
       const preview = await session.read(part ? { ...long, part } : long, ALL, NEVER);
       const rows: { number: number }[] = JSON.parse(Buffer.from(preview.bytes).toString());
       numbers.push(...rows.map(({ number }) => number));
@@ -326,7 +326,7 @@ describe("a real Cassandra", () => {
   it("finds rows by what is in them", async () => {
     const filter = compileFilter({ text: "worker-1" });
     const found: string[] = [];
-    for (let cursor: string | undefined; ; ) {
+    for (let cursor: string | undefined; ;) {
       const step = await session.search?.search(child(ZOO, "leased"), { filter, cursor, limit: 10 }, NEVER);
       found.push(...(step?.hits ?? []).map(({ address }) => formatAddress(address)));
       if (step?.state !== "searching") break;

@@ -14,7 +14,7 @@ export async function searchRows(
 ) {
   const filter = compileFilter(query);
   const hits: SearchHit[] = [];
-  for (let cursor: string | undefined; ; ) {
+  for (let cursor: string | undefined; ;) {
     const step = await session.search?.search(address, { filter, cursor, limit: 500, table: {}, ...more }, NEVER);
     assert.ok(step);
     hits.push(...step.hits);

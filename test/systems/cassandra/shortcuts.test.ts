@@ -57,7 +57,7 @@ async function search(conditions: SearchQuery, more: Partial<SearchRequest> = {}
   const source = createSearch({} as SearchedSession, view, undefined, () => 60_000);
   const request = { filter: compileFilter(conditions), limit: 100, ...more };
   const hits = [];
-  for (let cursor: string | undefined; ; ) {
+  for (let cursor: string | undefined; ;) {
     const step = await source.search(child(TOP, "shop", "readings"), { ...request, cursor }, NEVER);
     for (const { address, found, item } of step.hits)
       hits.push({ address, found, json: item.text("value"), value: await item.decoded("value") });

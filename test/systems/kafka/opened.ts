@@ -28,7 +28,7 @@ export const rows = (page: Page): Record<string, string> =>
 /** All rows, page by page. */
 export async function allNodes(session: Session, parent: Address, limit: number, filter?: string): Promise<Node[]> {
   const nodes: Node[] = [];
-  for (let cursor: string | undefined, more = true; more; ) {
+  for (let cursor: string | undefined, more = true; more;) {
     const page: Page = await session.children(parent, { limit, cursor, filter }, NEVER);
     nodes.push(...page.nodes);
     cursor = page.next;

@@ -170,7 +170,7 @@ describe("records of a real cluster", () => {
     assert.equal(whole.bytes.length, whole.total);
     assert.equal(whole.notice, undefined);
     const pieces: Uint8Array[] = [];
-    for (let part: string | undefined; ; ) {
+    for (let part: string | undefined; ;) {
       const address = { ...at("topics", LARGE, "0", "3"), part };
       const piece = await session.read(address, { offset: 0, length: 500_000 }, NEVER);
       assert.ok(piece.bytes.length <= 500_000 && piece.notice);

@@ -139,7 +139,7 @@ describe("pages of a list", () => {
       fc.property(names, fc.integer({ min: 1, max: 10 }), fc.nat(50), (list, limit, gone) => {
         const seen: string[] = [];
         let rest: readonly string[] = list;
-        for (let cursor: string | undefined, more = true; more; ) {
+        for (let cursor: string | undefined, more = true; more;) {
           const piece = slicePage(rest, { cursor, limit }, (name) => name, compare);
           seen.push(...piece.items);
           if (piece.next !== undefined)

@@ -7,7 +7,7 @@ import { at } from "./opened";
 /** Looks at everything there is: every page, row, tooltip, document and table. Returns how many rows it has seen. */
 export async function lookAtAll(session: Session, parent: Address = at()): Promise<number> {
   let seen = 0;
-  for (let cursor: string | undefined, more = true; more; ) {
+  for (let cursor: string | undefined, more = true; more;) {
     const page = await session.children(parent, { limit: 50, cursor, refresh: true }, NEVER);
     for (const node of page.nodes) {
       seen++;

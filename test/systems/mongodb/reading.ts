@@ -29,7 +29,7 @@ export async function searchAll(
 ): Promise<SearchHit[]> {
   const filter = compileFilter(query);
   const hits: SearchHit[] = [];
-  for (let cursor: string | undefined; ; ) {
+  for (let cursor: string | undefined; ;) {
     const step = (await session.search?.search(top, { filter, limit: 1_000, cursor, ...more }, NEVER)) ?? assert.fail();
     hits.push(...step.hits);
     cursor = step.cursor;

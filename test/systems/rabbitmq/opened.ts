@@ -18,7 +18,7 @@ export const rowText = ({ label, detail = [], moreDetail = [] }: Node): string =
 /** All rows below an address, in pages of this size. */
 export async function allRows(session: Session, parent: Address, limit = 500, filter?: string) {
   const nodes: Node[] = [];
-  for (let cursor: string | undefined; ; ) {
+  for (let cursor: string | undefined; ;) {
     const page = await session.children(parent, { limit, cursor, filter }, NEVER);
     nodes.push(...page.nodes);
     cursor = page.next;

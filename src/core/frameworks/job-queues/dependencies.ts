@@ -27,7 +27,7 @@ export async function hasFailedDependency(
   read: ReadDependencies,
 ): Promise<boolean | undefined> {
   const seen = new Set([job]);
-  for (let level = [job]; level.length; ) {
+  for (let level = [job]; level.length;) {
     if (seen.size >= MAX_DEPENDENCIES || !store.mayInspect(level.length)) return undefined;
     const dependencies = await gather(level, read);
     if (dependencies.some(({ hasFailed }) => hasFailed)) return true;

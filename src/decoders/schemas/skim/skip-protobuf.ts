@@ -82,7 +82,7 @@ export class ProtoSkips {
 export function skipMessage(reader: Reader, end: number, skips: MessageSkips): boolean {
   if (!skips) return false;
   reader.budget.spend(skips.size + 1);
-  for (let last = 0; reader.at < end; ) {
+  for (let last = 0; reader.at < end;) {
     const tag = reader.varint();
     if (typeof tag !== "number" || tag < 8 || tag > 0xffffffff) return false;
     const number = tag >>> 3;

@@ -38,7 +38,7 @@ export async function* scanAvro(
   const slice = new TimeSlice();
   for await (const group of readGroups(blocks, request.first, slice, signal)) {
     const cursor = new GroupCursor(group, plan, request.text !== undefined);
-    for (const end = group.ends.at(-1)?.row ?? 0; cursor.row < end; ) {
+    for (const end = group.ends.at(-1)?.row ?? 0; cursor.row < end;) {
       const isSkipped = cursor.row < request.first;
       const limit = Math.min(maxRows, (isSkipped ? request.first : end) - cursor.row);
       scratch.reset();
@@ -66,7 +66,7 @@ async function* readGroups(
     let first = row;
     let isAtEnd = false;
     try {
-      for (let at = 0; at < size && parts.length < MAX_BATCH_ROWS; ) {
+      for (let at = 0; at < size && parts.length < MAX_BATCH_ROWS;) {
         if (slice.isOver) await slice.next(signal);
         const block = await blocks.read(offset, signal);
         isAtEnd = !block;

@@ -187,7 +187,7 @@ export class Walker {
 
   private walkItems(step: Step, from: number): number {
     const { code, inner, weight } = step;
-    for (let at = from; at >= 0 && at < this.end; ) {
+    for (let at = from; at >= 0 && at < this.end;) {
       const count = this.readCount(at);
       // A negative count is followed by the size of the items.
       if (count < 0 && this.readCount(this.next) === TOO_LARGE) break;

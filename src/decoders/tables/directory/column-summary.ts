@@ -54,7 +54,7 @@ export async function* summarizeColumns(
     rows += own;
   };
 
-  for (let next = 0, isAll = false; !isAll; ) {
+  for (let next = 0, isAll = false; !isAll;) {
     const batch: Part[] = [];
     let part = await parts.at(next, signal);
     for (; part && batch.length < MAX_OPEN_FILES; part = await parts.at(++next, signal)) batch.push(part);

@@ -95,7 +95,7 @@ export async function* records(
   const columns = [...table.columns.entries()].filter(([, { name }]) => names.includes(name));
   const indexes = columns.map(([index]) => index);
   const slice = new TimeSlice();
-  for (let first = 0; ; ) {
+  for (let first = 0; ;) {
     if (slice.isOver) await slice.next(signal);
     const { rows, end, coverage } = await table.rows(first, PAGE_ROWS, signal, indexes);
     const warning = coverageWarning(coverage);

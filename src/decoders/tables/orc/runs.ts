@@ -47,7 +47,7 @@ export class Runs {
     target.doubles.set(held.doubles.subarray(0, count));
     if (held.rests) target.rests?.set(held.rests.subarray(0, count));
     this.held = { doubles: held.doubles.subarray(count), rests: held.rests?.subarray(count) };
-    for (let filled = held.doubles.length; filled < count; ) {
+    for (let filled = held.doubles.length; filled < count;) {
       await stream.load(MAX_RUN_BYTES);
       try {
         filled = this.fill(target, filled, arrays);

@@ -80,7 +80,7 @@ export class ByteStream {
     if (!source || this.has(length)) return;
     const chunks = [reader.bytes.subarray(reader.at)];
     try {
-      for (let { left } = reader; left < length; ) {
+      for (let { left } = reader; left < length;) {
         await source.pause();
         const chunk = await this.readChunk(source);
         if (chunk.length > 0) chunks.push(chunk);

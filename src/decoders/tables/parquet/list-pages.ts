@@ -127,7 +127,7 @@ export class ListPages implements Pages<ListRows> {
   private async readContinuation(rowBytes: number, signal: AbortSignal): Promise<readonly EntryPage[]> {
     const pages: EntryPage[] = [];
     this.ahead = undefined;
-    for (let bytes = rowBytes; bytes <= MAX_ROW_BYTES; ) {
+    for (let bytes = rowBytes; bytes <= MAX_ROW_BYTES;) {
       if (this.ahead || this.entries.isAtEnd) return pages;
       const page = await this.readPage(signal);
       const { starts, maxRowBytes } = page.content;

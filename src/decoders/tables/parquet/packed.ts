@@ -31,7 +31,7 @@ export class RunReader {
   skip(count: number): number {
     const { reader, width } = this;
     let ones = 0;
-    for (let left = count; left > 0; ) {
+    for (let left = count; left > 0;) {
       while (this.left === 0) this.startRun();
       const passed = Math.min(left, this.left);
       if (this.repeated !== undefined) ones += this.repeated * passed;
@@ -81,7 +81,7 @@ export function readRuns(reader: Reader, width: number, numbers: Int32Array): nu
   const { bytes } = reader;
   const view = toDataView(bytes);
   let largest = 0;
-  for (let done = 0; done < numbers.length; ) {
+  for (let done = 0; done < numbers.length;) {
     // Most runs have a head of one byte.
     const head = (bytes[reader.at] ?? 0x80) < 0x80 ? (bytes[reader.at++] as number) : reader.size(reader.varint());
     const isPacked = head % 2 === 1;
@@ -143,7 +143,7 @@ export function* readDeltas(reader: Reader, bits: 32 | 64): Generator<number | b
   reader.budget.fits((count * bits) / 8);
   if (count > 0) yield last;
   const add = bits === 32 ? addSmall : addLarge;
-  for (let done = 1; done < count; ) {
+  for (let done = 1; done < count;) {
     const minDelta = reader.zigzag();
     const widths = reader.take(parts);
     for (let part = 0; part < parts && done < count; part++) {

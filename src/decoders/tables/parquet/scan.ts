@@ -109,7 +109,7 @@ export class ParquetScanner {
     try {
       for (const { group, before, rows } of this.listGroups(first)) {
         const pages = new GroupPages(this.source, group, wanted);
-        for (let row = Math.max(0, first - before); row < rows; ) {
+        for (let row = Math.max(0, first - before); row < rows;) {
           await pages.advance(row, signal);
           const slices = slicePages(pages, row, Math.min(rows, row + MAX_BATCH_ROWS));
           const { count } = slices;

@@ -135,7 +135,7 @@ function readSample({ sample, isWhole, begin: start }: TextFile, marks: Marks, l
   const findEnd = endOfRecord(marks);
   const isBlank = createBlankTest(marks.delimiter);
   const records: SampleRecord[] = [];
-  for (let begin = start; begin < sample.length && records.length < limit; ) {
+  for (let begin = start; begin < sample.length && records.length < limit;) {
     const found = findEnd(sample, begin);
     if (found < 0 && !isWhole && records.length > 0) break;
     const end = found < 0 ? sample.length : found;

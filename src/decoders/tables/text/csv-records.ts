@@ -66,7 +66,7 @@ function endOfQuoted(marks: Marks, escaping: Escaping): FindEnd {
     return -1;
   };
   return (bytes, from) => {
-    for (let at = from; ; ) {
+    for (let at = from; ;) {
       const line = nextLine(bytes, at);
       let open = nextQuote(bytes, at);
       while (open < line && open !== from && !beginsCell(bytes, open)) open = nextQuote(bytes, open + 1);
@@ -136,7 +136,7 @@ function checkWidth({ length }: readonly unknown[]): void {
 function splitQuoted(record: string, { delimiter, quote }: Marks, escaping: Escaping): Cells {
   const cells: (string | null)[] = [];
   const result = { cells, quoted: 0, malformed: 0, stray: 0, isOpen: false };
-  for (let at = 0; at <= record.length; ) {
+  for (let at = 0; at <= record.length;) {
     const inner = record[at] === quote ? unquote(record, at, escaping) : undefined;
     const found = record.indexOf(delimiter, inner?.end ?? at);
     const end = found < 0 ? record.length : found;
@@ -176,7 +176,7 @@ const CONTROLS: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t" }
 /** Without quotes, a backslash protects the next character: Hive's ESCAPED BY, PostgreSQL's COPY. */
 function splitEscaped(record: string, delimiter: string): readonly (string | null)[] {
   const cells: (string | null)[] = [];
-  for (let from = 0, at = 0; at <= record.length && cells.length <= MAX_CELLS; ) {
+  for (let from = 0, at = 0; at <= record.length && cells.length <= MAX_CELLS;) {
     if (at < record.length && !record.startsWith(delimiter, at)) {
       at = Math.min(record.length, at + (record[at] === "\\" ? 2 : 1));
       continue;

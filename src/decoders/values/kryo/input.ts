@@ -95,7 +95,7 @@ const CHARACTER = /[ -~\t\r\n]|[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}/
 export function likelyStrings(bytes: Uint8Array): string[] {
   const latin1 = Buffer.from(bytes.subarray(0, MAX_SCANNED_BYTES)).toString("latin1");
   const found: string[] = [];
-  for (let at = 0; at < latin1.length; ) {
+  for (let at = 0; at < latin1.length;) {
     ASCII_STRING.lastIndex = at;
     const end = ASCII_STRING.test(latin1) ? ASCII_STRING.lastIndex : sizedStringEnd(latin1, at);
     if (end) found.push(new KryoInput(bytes.subarray(at, end)).string() ?? "");

@@ -51,7 +51,7 @@ async function watchLocks(
     if (lock && ++found > MAX_WATCHED_LOCKS) break;
     if (lock) watch.add(change, lock);
   }
-  for (watch.start(); !watch.isDone; ) {
+  for (watch.start(); !watch.isDone;) {
     const { masters } = await host.withLocks(place, signal, (own, inner) =>
       own.sample({ locks: watch.listReads() }, inner),
     );

@@ -335,7 +335,7 @@ async function scanAll(
   const readPage = (cursor?: string) =>
     withItems(signal, (items, inner) => items.scan(address, { cursor, readsValues, isUrgent }, inner));
   try {
-    for (let pending = readPage(); ; ) {
+    for (let pending = readPage(); ;) {
       const page = await pending;
       if (page.cursor !== undefined) {
         // The server works on the next page meanwhile. If the scan ends early, nobody awaits it.

@@ -59,7 +59,7 @@ export async function readNewRecords(
     gaps: cut ? [...gaps, cut] : gaps,
   });
 
-  for (let { from } = range; from < range.to; ) {
+  for (let { from } = range; from < range.to;) {
     const rest = toPageRange(range, from);
     const page = await withLog(signal, (log, inner) => log.read(rest, inner)).catch(orFailure(signal));
     if (isFailure(page))

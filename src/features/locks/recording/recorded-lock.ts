@@ -185,7 +185,7 @@ export class RecordedLock implements KeyContext {
     if (this.waits.length > kept) this.waits = this.waits.slice(-kept);
     this.quiet?.trim(kept);
     const max = kept * this.context.masters;
-    for (let index = 0; index < this.holds.length - max; ) {
+    for (let index = 0; index < this.holds.length - max;) {
       const hold = this.holds[index] as Hold;
       const parts = this.quorum === 1 ? [hold] : findParts(hold, this.holds);
       if (parts.some(({ end }) => !end)) {

@@ -73,11 +73,7 @@ export interface LongWait extends Worker {
 }
 
 export type HoldRule =
-  | "lock-expired-in-use"
-  | "lock-released-by-other"
-  | "lock-deadlock"
-  | "lock-not-released"
-  | "lock-unsafe";
+  "lock-expired-in-use" | "lock-released-by-other" | "lock-deadlock" | "lock-not-released" | "lock-unsafe";
 
 /** Whether a later release may still clear a finding of this rule. */
 export const mayBeCleared = (rule: string): boolean => rule === "lock-not-released" || rule === "lock-unsafe";

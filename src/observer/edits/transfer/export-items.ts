@@ -125,7 +125,7 @@ export async function* findHits(
 ): AsyncGenerator<readonly SearchHit[]> {
   const request = { allowTrace: true, ...search, order: "oldest", limit: MAX_STEP_HITS } as const;
   for (const place of places)
-    for (let cursor: string | undefined, readAtPause = -1; ; ) {
+    for (let cursor: string | undefined, readAtPause = -1; ;) {
       const step = await observer.searchStep(place, { ...request, cursor }, signal);
       yield step.hits;
       ({ cursor } = step);

@@ -42,7 +42,7 @@ export function encodeRow(names: readonly Buffer[], cells: readonly Cell[], hasT
 
 export function parseRow(value: Uint8Array): ReadonlyMap<string, NamedCell> {
   const cells = new Map<string, NamedCell>();
-  for (const reader = new Reader(value); reader.left > 0; ) {
+  for (const reader = new Reader(value); reader.left > 0;) {
     const name = Buffer.from(reader.take(reader.uint16())).toString();
     cells.set(name, { hasTtl: reader.uint8() === 1, bytes: reader.take(reader.int32()) });
   }

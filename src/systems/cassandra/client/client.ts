@@ -237,7 +237,7 @@ class Link {
 
   private async take(length: number): Promise<Buffer> {
     const parts = [this.rest];
-    for (let missing = length - this.rest.length; missing > 0; ) {
+    for (let missing = length - this.rest.length; missing > 0;) {
       const { done, value } = await this.chunks.next();
       if (done) throw new Failure(explainFault(this.socket.bytesRead ? "closed" : "unanswered", this.dialled));
       parts.push(value);

@@ -58,7 +58,7 @@ export class Coordinators implements Querier {
     if (!this.balancer) return this.unbalanced.query(query, columns, signal);
     const preferred = query.isBalanced ? this.all.find((one) => one.index === index) : this.home;
     let first: unknown;
-    for (let left = this.all; ; ) {
+    for (let left = this.all; ;) {
       const chosen = this.choose(left, preferred, query);
       if (!chosen) throw first ?? new Failure({ code: "invalid", what: text("All servers have the weight 0.") });
       try {

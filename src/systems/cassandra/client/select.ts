@@ -73,7 +73,7 @@ export async function select(
   const rows: Rows["rows"][number][] = [];
   let bytes = 0;
   let next = after;
-  for (let fitting = limits.rowBytes ? Math.floor(limits.bytes / limits.rowBytes) : FIRST; ; ) {
+  for (let fitting = limits.rowBytes ? Math.floor(limits.bytes / limits.rowBytes) : FIRST; ;) {
     const limit = Math.max(1, Math.min(limits.rows - rows.length, fitting));
     const query = { statement, values, limit, after: next, isBalanced };
     const response = await client.query(query, columns.length, signal).catch((error: unknown) => {

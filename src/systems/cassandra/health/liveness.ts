@@ -16,7 +16,7 @@ const MAX_SINGLY_READ_NODES = 16;
 /** Everything that follows from the counts and from what is known already. */
 export function deduce(counts: readonly ReplicaCount[], known: Liveness): Liveness {
   const states = new Map(known);
-  for (let size = -1; size !== states.size; ) {
+  for (let size = -1; size !== states.size;) {
     size = states.size;
     for (const { nodes, alive } of counts) {
       if (alive === undefined) continue;

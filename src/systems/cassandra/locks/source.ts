@@ -68,7 +68,7 @@ export function cassandraLocks(view: View, values: Values): LockSource {
       let { table, after, scanned }: Position = cursor === undefined ? { table: 0, scanned: 0 } : JSON.parse(cursor);
       const names: Uint8Array[] = [];
       const missing: Missing[] = [];
-      for (const end = scanned + budget; table < tables.length && scanned < end; ) {
+      for (const end = scanned + budget; table < tables.length && scanned < end;) {
         const name = tables[table] ?? "";
         const [keyspace = "", inKeyspace = ""] = name.split(".");
         const reading = listLocks(view, settings, { keyspace, table: inKeyspace }, after, signal);

@@ -163,7 +163,7 @@ export class StatusScanner {
   /** Returns the entries that these bytes complete. */
   push(chunk: Buffer): string[] {
     const entries: string[] = [];
-    for (let at = this.inList ? 0 : this.findList(chunk); at < chunk.length && !this.ended; ) {
+    for (let at = this.inList ? 0 : this.findList(chunk); at < chunk.length && !this.ended;) {
       const byte = chunk[at];
       if (this.pending || byte === OPEN_OBJECT) {
         const end = this.splitter.findEnd(chunk, at);

@@ -37,7 +37,7 @@ export class TrashLocator {
   private async listNames(directory: Path): Promise<string[]> {
     const lister = new Lister(this.context.client);
     const names: string[] = [];
-    for (let cursor: ListingCursor | undefined; ; ) {
+    for (let cursor: ListingCursor | undefined; ;) {
       const batch = await lister.batch(directory, cursor, this.context.call()).catch(orNothing);
       names.push(...(batch?.entries ?? []).map(({ name }) => name));
       if (!batch?.more) return names;

@@ -21,7 +21,7 @@ export class Fields {
   private readonly numbers = new Map<number, number>();
 
   constructor(bytes: Uint8Array = new Uint8Array()) {
-    for (const reader = new BinaryReader(bytes); reader.pos < reader.len; ) {
+    for (const reader = new BinaryReader(bytes); reader.pos < reader.len;) {
       const [field, type] = reader.tag();
       if (type === WireType.LengthDelimited) this.nested.push([field, reader.bytes()]);
       else if (type === WireType.Varint) this.numbers.set(field, Number(reader.int64()));

@@ -57,7 +57,7 @@ export class TrashSearch {
     const known = this.listings.get(joinPath(directory));
     if (known) return known;
     const listing = new Map<string, FileStatus[]>();
-    for (let cursor: ListingCursor | undefined, hasMore = true; hasMore; ) {
+    for (let cursor: ListingCursor | undefined, hasMore = true; hasMore;) {
       const batch = await this.lister.batch(directory, cursor, this.context.call()).catch(orUnknown);
       for (const status of batch?.entries ?? [])
         for (const name of new Set([status.name, status.name.replace(TIME_SUFFIX, "")]))

@@ -135,8 +135,7 @@ export interface TopicCommits {
 
 /** The commits of one group, or Kafka's error code. */
 export type GroupCommits =
-  | { readonly commits: readonly TopicCommits[] }
-  | { readonly error: number; readonly message?: string };
+  { readonly commits: readonly TopicCommits[] } | { readonly error: number; readonly message?: string };
 
 /** The first version of OffsetFetch that can ask for many groups in one request (Kafka 3.0). */
 const WITH_MANY_GROUPS = 8;

@@ -76,8 +76,7 @@ export async function askOffsets(
 
 /** An offset, or Kafka's error code. */
 export type OffsetResult =
-  | { readonly offset: bigint; readonly error?: undefined }
-  | { readonly offset?: undefined; readonly error: number };
+  { readonly offset: bigint; readonly error?: undefined } | { readonly offset?: undefined; readonly error: number };
 
 export interface Offsets {
   /** The results by topic and partition. A partition is missing if no leader has responded for it. */

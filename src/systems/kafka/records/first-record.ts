@@ -25,7 +25,7 @@ export function findFirstRecord(cluster: Cluster, name: PartitionName, from: big
   return withLeader(cluster, name, async (leader) => {
     const log = new PartitionLog(cluster, leader, { topic: name.topic, partition: name.partition });
     const passed: { firstAborted?: RecordEntry; aborted: number } = { aborted: 0 };
-    for (let offset = from; ; ) {
+    for (let offset = from; ;) {
       const piece = await log.read(offset, MAX_OFFSET, offset === from ? FIRST_READ_BYTES : READ_BYTES);
       if (!piece) throw outsideLog(name, offset);
       for (const entry of piece.entries) {

@@ -100,7 +100,7 @@ async function readWindow(log: LogReader, lower: bigint, upper: bigint, expected
   let bytes = 0;
   let step: number = PIECE[0];
   let density = expectedDensity;
-  for (let at = lower; at < upper; ) {
+  for (let at = lower; at < upper;) {
     // The bytes after `upper` are those of the previous page.
     const needed = density ? Math.ceil(Number(upper - at) * density) + SPARE_BYTES : step;
     const piece: Piece | undefined = await log.read(at, upper, Math.min(step, needed));

@@ -141,7 +141,7 @@ export class HitMerge {
 /** Inserts into a queue whose first item is at the end. */
 function insertSorted<T>(queue: T[], item: T, compare: (one: T, other: T) => number): void {
   let low = 0;
-  for (let high = queue.length; low < high; ) {
+  for (let high = queue.length; low < high;) {
     const middle = (low + high) >> 1;
     if (compare(queue[middle] as T, item) < 0) high = middle;
     else low = middle + 1;

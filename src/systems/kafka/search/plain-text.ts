@@ -24,7 +24,7 @@ export class PlainText {
     if (bytes[start] === 0) return false;
     if (end - start >= MIN_MARKED_BYTES) this.isMarked ??= this.special.mark(bytes);
     const { isMarked, special } = this;
-    for (let at = isMarked ? special.find(start, end) : start; at < end; ) {
+    for (let at = isMarked ? special.find(start, end) : start; at < end;) {
       const byte = bytes[at] as number;
       if (byte >= 0x80) {
         at = skipUtf8Character(bytes, at);

@@ -34,7 +34,7 @@ export function* walkLevel(names: Names, prefix: Uint8Array, delimiter: Uint8Arr
   const ends = new Numbers();
   const keys = new Numbers();
   let pause = STEP;
-  for (let i = lowerBound(names, prefix); i < end; ) {
+  for (let i = lowerBound(names, prefix); i < end;) {
     const position = order[i] ?? 0;
     const length = namespaceLength(arena, position, prefix.length, delimiter);
     if (length < 0) {
@@ -131,7 +131,7 @@ export function* namesAfterInTree(
 /** The first index below `size` for which `isAfter` is true, or `size`. `isAfter` must stay true from there on. */
 export function firstAfter(size: number, isAfter: (index: number) => boolean): number {
   let low = 0;
-  for (let high = size; low < high; ) {
+  for (let high = size; low < high;) {
     const middle = (low + high) >>> 1;
     if (isAfter(middle)) high = middle;
     else low = middle + 1;

@@ -42,7 +42,7 @@ class Sorter {
   /** Sorts the next ranges. Returns false once all are sorted. */
   step(): boolean {
     const { ranges } = this;
-    for (let work = 0; work < STEP && ranges.length; ) {
+    for (let work = 0; work < STEP && ranges.length;) {
       const depth = ranges.pop() ?? 0;
       const end = ranges.pop() ?? 0;
       const begin = ranges.pop() ?? 0;

@@ -41,7 +41,7 @@ export class DigestMap {
     let a = SEED_A;
     let b = mix(SEED_B ^ key.length);
     let c = mix(SEED_C ^ scope);
-    for (let at = 0; at < key.length; ) {
+    for (let at = 0; at < key.length;) {
       if (typeof key === "string") {
         // A step takes two characters of one byte each, or else one character with a mark.
         const one = key.charCodeAt(at++);

@@ -25,7 +25,7 @@ class ValueReader {
 
   push(chunk: Buffer): readonly InputLine[] {
     const values: InputLine[] = [];
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       const end = this.open || this.beginsValue(chunk[at] as number) ? this.readValue(chunk, at, values) : at + 1;
       for (; at < end; at++) {
         const byte = chunk[at] as number;

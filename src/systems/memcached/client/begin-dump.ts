@@ -20,7 +20,7 @@ const BUSY = /^(?:BUSY|ERROR locked)/;
  * @param busyTimeout milliseconds to wait for the end of another list
  */
 export async function beginDump(client: Client, stats: Stats, busyTimeout: number, signal: AbortSignal): Promise<Dump> {
-  for (const end = performance.now() + busyTimeout; ; ) {
+  for (const end = performance.now() + busyTimeout; ;) {
     const dump = await client.dump(dumpMode(stats), signal);
     const line = await peekLine(dump, signal).catch((error: unknown) => {
       dump.close();

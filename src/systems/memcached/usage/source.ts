@@ -56,7 +56,7 @@ export class MemcachedUsage implements UsageSource {
     const measurement = this.begun.get(id) ?? (await this.begin(id, signal));
     if (cursor !== undefined && measurement.latest?.cursor === cursor) return measurement.latest.step;
     let isOver = false;
-    for (const end = performance.now() + STEP; !isOver && performance.now() < end; ) {
+    for (const end = performance.now() + STEP; !isOver && performance.now() < end;) {
       const lines = await measurement.dump.next(signal);
       isOver = lines === undefined;
       const items = lines ? itemsIn(lines).filter((item) => measurement.seen?.add(item) ?? true) : [];

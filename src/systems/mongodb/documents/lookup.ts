@@ -85,7 +85,7 @@ export class DocumentLookup {
     // Without a key, the index is the likely position. With one, the first match is the likely document.
     const { found } = await read(locator.key.type === TYPE.null ? locator.index : 0, 1);
     if (found) return found;
-    for (let skip = 0; ; ) {
+    for (let skip = 0; ;) {
       const { documents, isComplete, found } = await read(skip, MAX_BATCH);
       if (found) return found;
       const listed = this.listed(target);

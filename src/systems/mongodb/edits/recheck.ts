@@ -55,7 +55,7 @@ async function selectResults(
     ? haveSameId
     : (one: Buffer, other: Buffer) => one.equals(other);
   const found = new Map<ReadDocument, Buffer>();
-  for (let pending = documents; pending.length; ) {
+  for (let pending = documents; pending.length;) {
     const ids = { _id: { $in: pending.flatMap(({ document }) => valueAt(document, "_id") ?? []) } };
     const command = { ...narrowStatement(name, statement, ids, pending.length), maxTimeMS: queries.time() };
     const { documents: results, isComplete } = await queries.first(name.db, command, signal);

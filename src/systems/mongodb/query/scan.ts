@@ -106,7 +106,7 @@ export class Scan {
     const ids = entries.flatMap(({ document }) => valueAt(document, "_id") ?? []);
     const reader = new BatchReader(queries, name, layout, encodeDocument({ _id: { $in: ids } }), signal);
     const whole: Entry[] = [];
-    for (let position: Position | undefined = {}; position && ids.length; ) {
+    for (let position: Position | undefined = {}; position && ids.length;) {
       const batch = await reader.read(position, ids.length);
       whole.push(...batch.entries);
       position = batch.next;

@@ -19,7 +19,7 @@ export async function* findStored<T extends { readonly id: BsonValue; readonly k
   narrowing?: Fields,
 ): AsyncGenerator<readonly (readonly [T, stored?: Buffer])[]> {
   const pending = new Map(items.map((item) => [item.key, item]));
-  for (let skip = 0, isDone = false; pending.size && !isDone; ) {
+  for (let skip = 0, isDone = false; pending.size && !isDone;) {
     const filter = encodeDocument({ _id: { $in: [...pending.values()].map(({ id }) => id) }, ...narrowing });
     const { documents, isComplete } = await queries.find(
       name,

@@ -107,7 +107,7 @@ export class Channel {
   private async readContent(): Promise<Pick<Delivery, "header" | "body">> {
     const header = new ContentHeader(await this.readFrame(HEADER));
     const body: Buffer[] = [];
-    for (let missing = header.bodyBytes; missing > 0; ) {
+    for (let missing = header.bodyBytes; missing > 0;) {
       const part = await this.readFrame(BODY);
       body.push(part);
       missing -= part.length;

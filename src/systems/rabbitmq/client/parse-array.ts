@@ -16,7 +16,7 @@ export function* parseArray<T>(
   if (begin < 0 || end < begin) return undefined;
   if (json.toString("utf8", 0, begin).trim() || json.toString("utf8", end + 1).trim()) return undefined;
   const items: T[] = [];
-  for (let start = begin + 1; start <= end; ) {
+  for (let start = begin + 1; start <= end;) {
     const cut = commaAfter(json, start, start + batch) ?? end;
     const parsed = parseItems(json.toString("utf8", start, cut));
     // Only the whole array may be empty; an empty batch is a stray comma.

@@ -167,7 +167,7 @@ async function listKeys(
   if (target.kind === "key") return { batches: [ByteList.of([target.key])] };
   const lists: ByteList[] = [];
   const endsAt = performance.now() + LISTING_MS;
-  for (let keys = 0; ; ) {
+  for (let keys = 0; ;) {
     const { items, tooLong } = await walk.scan(signal);
     lists.push(items);
     keys += items.length;

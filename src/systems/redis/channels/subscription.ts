@@ -92,7 +92,7 @@ export class Subscription {
 
   private async keepAlive(send: Send, signal: AbortSignal): Promise<never> {
     // The server logs each refused command, so PING is not repeated if the user may not run it.
-    for (let mayPing = true; ; ) {
+    for (let mayPing = true; ;) {
       await pause(PING_INTERVAL_MS, signal, { ref: false });
       if (!mayPing) continue;
       const sentAt = Date.now();

@@ -82,7 +82,7 @@ async function decideKeys(
 ) {
   const plan = new KeyPlan();
   const actions = new Uint8Array(keys.size);
-  for (let next = 0; next < keys.size; ) {
+  for (let next = 0; next < keys.size;) {
     const page: number[] = [];
     for (; next < keys.size && page.length < MAX_BATCH_KEYS; next++) if (keys.types[next] !== 0) page.push(next);
     for (const [db, indexes] of Map.groupBy(page, (index) => keys.dbs[index] as number)) {

@@ -58,7 +58,6 @@ export interface ExpireStep {
 export type KeyStep = SetStep | ChangeStep | ExpireStep | { readonly kind: "delete"; readonly key: ByteString };
 
 export type ControlStep =
-  | { readonly kind: "select"; readonly db: number }
-  | { readonly kind: "multi" | "exec" | "quit" | "ignored" };
+  { readonly kind: "select"; readonly db: number } | { readonly kind: "multi" | "exec" | "quit" | "ignored" };
 
 export type CommandStep = KeyStep | ControlStep;

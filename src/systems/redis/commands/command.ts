@@ -58,14 +58,7 @@ export type LossKind =
 
 /** Why the console does not run a command. `console/refusals.ts` has the words for each. */
 export type RefusalKind =
-  | "blocking"
-  | "subscription"
-  | "flush"
-  | "connection"
-  | "kill"
-  | "transaction"
-  | "administration"
-  | "login";
+  "blocking" | "subscription" | "flush" | "connection" | "kill" | "transaction" | "administration" | "login";
 
 /**
  * How the console sends a command. It cannot tell what an "unchecked" command or a "script" does, so it sends those only

@@ -70,7 +70,7 @@ export async function sendWrites(
   const { opened, signal } = context;
   const locate = await opened.deployment.locate(signal);
   const meter = new Meter(progress, calls.length);
-  for (let at = 0; at < calls.length && !signal.aborted; ) {
+  for (let at = 0; at < calls.length && !signal.aborted;) {
     const isTransaction = calls[at]?.call.name === "MULTI";
     const end = isTransaction ? calls.findIndex(({ call }, index) => index > at && call.name === "EXEC") : at;
     if (end < 0) throw new Error("MULTI without EXEC");

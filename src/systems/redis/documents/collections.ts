@@ -100,10 +100,7 @@ export async function readScanned({ reader, members, type, part, total, namesOnl
   const entries = new Map<string, TextEntry>();
   const longFields = new Map<string, number>();
   let cursor: string | undefined = begin;
-  for (
-    let bytes = 0;
-    cursor !== undefined && entries.size + step / 2 < MAX_ELEMENTS && bytes < MAX_PIECE_LENGTH / 2;
-  ) {
+  for (let bytes = 0; cursor !== undefined && entries.size + step / 2 < MAX_ELEMENTS && bytes < MAX_PIECE_LENGTH / 2;) {
     const page = await readPage(reader, { type, cursor, count: step, omitsLongFields: namesOnly });
     for (const entry of toTextEntries(page)) entries.set(entry[0], entry);
     for (const [name, length] of page.longFields ?? []) longFields.set(name, length);

@@ -39,7 +39,7 @@ export class MonitorReader {
   ) {}
 
   push(chunk: Buffer): void {
-    for (let start = 0; start < chunk.length; ) {
+    for (let start = 0; start < chunk.length;) {
       const found = chunk.indexOf(LINE_END, start);
       const end = found < 0 ? chunk.length : found;
       const cutter = this.length + end - start > MAX_LINE_BYTES ? this.cutter : undefined;

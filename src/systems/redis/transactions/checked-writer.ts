@@ -116,7 +116,7 @@ export class CheckedWriter<Key extends WatchedKey> {
       opened: { ...opened, deployment },
     }));
     try {
-      for (let next = 0; next < batches.length && !this.isStopped; ) {
+      for (let next = 0; next < batches.length && !this.isStopped;) {
         const round = limitKeys(batches.slice(next, next + writers.length), batchSize);
         if (round.length === 1) await this.write(round.flat());
         else if (!(await this.writeTogether(round, writers))) {

@@ -165,7 +165,7 @@ async function* mergePending(
   upTo: EntryId,
 ): AsyncGenerator<readonly string[]> {
   const formatted: string[] = [];
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     let id = entries[at]?.id ?? upTo + 1n;
     for (const list of lists) {
       if (list.needsPage) await list.readPage();

@@ -128,7 +128,7 @@ export class KeyExport {
   private async listBatch(walk: KeyWalk, scope: ExportScope): Promise<ByteList> {
     const lists: ByteList[] = [];
     const endsAt = performance.now() + LISTING_MS;
-    for (let keys = 0, bytes = 0; !walk.isPartListed && keys < BATCH_KEYS && bytes < BATCH_BYTES; ) {
+    for (let keys = 0, bytes = 0; !walk.isPartListed && keys < BATCH_KEYS && bytes < BATCH_BYTES;) {
       const { items, tooLong } = await walk.scan(this.signal);
       if (tooLong) scope.skip(tooLong);
       lists.push(items);

@@ -166,7 +166,7 @@ class PipelinedKeyReader extends KeyReader {
 
 /** Groups the indexes below `length` so that each group has at most `maxBytes`, or else one index. */
 function* splitBySize(length: number, sizeAt: (index: number) => number, maxBytes: number): Generator<number[]> {
-  for (let next = 0; next < length; ) {
+  for (let next = 0; next < length;) {
     const group = [next];
     for (let bytes = sizeAt(next++); next < length && bytes + sizeAt(next) <= maxBytes; bytes += sizeAt(next++))
       group.push(next);

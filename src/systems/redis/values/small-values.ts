@@ -91,7 +91,7 @@ export async function readValues(
     if (!TYPES[type]?.readSmall || room <= 0) continue;
     const sizes = await measureValues(bulk, keys.select(indexes), type);
     const maxBytes = Math.min(type === "string" ? MAX_STRING_BYTES : MAX_COLLECTION_BYTES, await bulk.findRoom(keys));
-    for (let next = 0; next < indexes.length && room > 0; ) {
+    for (let next = 0; next < indexes.length && room > 0;) {
       const admitted: number[] = [];
       const admittedSizes: number[] = [];
       for (let bytes = 0; next < indexes.length && bytes < MAX_PIPELINE_BYTES; next++) {

@@ -170,7 +170,7 @@ export class WholeRead {
     if (isShifted) return false;
     if (this.pages === 1 || !(hasEqualElements || this.hasOtherLength)) return true;
     const again = createHash("sha256");
-    for (let index = 0; index < this.returned; ) {
+    for (let index = 0; index < this.returned;) {
       const page = yield { purpose: "check", cursor: `${index}` };
       if (page.starts.length === 0) return false;
       again.update(joinEntries({ ...page, starts: page.starts.slice(0, this.returned - index) }));
@@ -186,14 +186,14 @@ export class WholeRead {
     if (start === undefined || first.cursor === undefined) return true;
     const [id] = readEntryAt("stream", first.value, start);
     const digest = digestAnchor(sliceEntry(first, start));
-    for (let cursor: string | undefined = first.cursor; cursor !== undefined; ) ({ cursor } = yield { cursor });
+    for (let cursor: string | undefined = first.cursor; cursor !== undefined;) ({ cursor } = yield { cursor });
     const again = yield { purpose: "check", cursor: id, end: id, count: 1 };
     return again.starts.length === 0 || digestAnchor(joinEntries(again)) === digest;
   }
 }
 
 function* scanAll(): Plan<void> {
-  for (let cursor: string | undefined = "0"; cursor !== undefined; ) ({ cursor } = yield { cursor, scans: true });
+  for (let cursor: string | undefined = "0"; cursor !== undefined;) ({ cursor } = yield { cursor, scans: true });
 }
 
 /** The digests of the entries with which a scan begins. They stay at its beginning when the server resizes its table. */

@@ -58,10 +58,7 @@ export interface Query
 
 /** A bound of a query. `at` and `offset` are sent as they were typed, and the host parses them. */
 export type Position =
-  | { readonly time: number }
-  | { readonly at: string }
-  | { readonly offset: string }
-  | { readonly group: string };
+  { readonly time: number } | { readonly at: string } | { readonly offset: string } | { readonly group: string };
 
 /** How far a search has come. */
 export interface SearchView {

@@ -5,7 +5,7 @@ import { get, type IncomingMessage } from "node:http";
 const LINE_END = 0x0a;
 
 function printMatches(lines: Buffer, text: string): void {
-  for (let at = lines.indexOf(text); at >= 0; ) {
+  for (let at = lines.indexOf(text); at >= 0;) {
     const end = lines.indexOf(LINE_END, at) + 1;
     process.stdout.write(lines.subarray(lines.lastIndexOf(LINE_END, at) + 1, end));
     at = lines.indexOf(text, end);

@@ -48,7 +48,7 @@ function addKey(pipeline: ChainableCommander, type: KeyType, key: string, rows: 
 
 /** Writes the keys `order:0`, `order:1` and so on. A node of a cluster takes only its own. */
 export async function writeKeys(client: Redis, { type, keys, rowsPerKey }: KeySet): Promise<void> {
-  for (let key = 0; key < keys; ) {
+  for (let key = 0; key < keys;) {
     const pipeline = client.pipeline();
     for (let rows = 0; key < keys && rows < 1_000; key++, rows += rowsPerKey) {
       const own = Array.from({ length: rowsPerKey }, (_, at) => createRow(key * rowsPerKey + at));

@@ -108,7 +108,7 @@ describe("Real consumers that are restarted", () => {
     await eventually(async () => assert.deepEqual((await lookAtBoth()).map(summarize), expected));
     const [first] = await lookAtBoth();
     const phases = new Set<string>();
-    for (let rejoins = 0; rejoins < (first?.verdict.rejoins ?? 0) + 2 || !phases.has("rebalancing"); ) {
+    for (let rejoins = 0; rejoins < (first?.verdict.rejoins ?? 0) + 2 || !phases.has("rebalancing");) {
       const groups = await lookAtBoth();
       assert.deepEqual(groups.map(summarize), expected);
       assert.ok(groups.every((group) => listAlarms(group).length));

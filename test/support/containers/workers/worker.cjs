@@ -19,7 +19,7 @@ async function handle([command, ...keys], heartbeat) {
     console.error(new TypeError("the label has no address"));
     process.exit(1);
   }
-  for (const blocks = []; command === "grow"; ) blocks.push(Buffer.alloc(10_000_000, 1));
+  for (const blocks = []; command === "grow";) blocks.push(Buffer.alloc(10_000_000, 1));
   for (const key of keys) {
     const token = randomUUID();
     while (!(await cache.set(key, token, "PX", 600_000, "NX"))) await wait(100);

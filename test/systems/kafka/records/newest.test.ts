@@ -46,7 +46,7 @@ async function pages(model: Model, limit: number): Promise<{ offsets: bigint[]; 
   const log = new MemoryLog(model);
   const offsets: bigint[] = [];
   const lengths: number[] = [];
-  for (let before: bigint | undefined = model.end; before !== undefined; ) {
+  for (let before: bigint | undefined = model.end; before !== undefined;) {
     const page: Awaited<ReturnType<typeof newest>> = await newest(log, { start: model.start, before, limit });
     assert.ok(page.before === undefined || page.before < before, "a page goes on");
     assert.ok(page.entries.length <= limit);

@@ -135,7 +135,7 @@ describe("paging through the records of Kafka", () => {
       const cluster = new MemoryCluster({ t: [log] });
       const reader = new PartitionLog(cluster as unknown as Cluster, 1, { topic: "t", partition: 0 });
       const offsets: number[] = [];
-      for (let page: Newest = { entries: [], before: log.end }; page.before !== undefined; ) {
+      for (let page: Newest = { entries: [], before: log.end }; page.before !== undefined;) {
         page = await newest(reader, { start: 5n, before: page.before, limit: 130, surplus: page.surplus });
         offsets.push(...page.entries.map(({ offset }) => Number(offset)));
       }

@@ -11,7 +11,7 @@ export async function searchAll(
 ) {
   const hits: string[] = [];
   const steps: SearchStep[] = [];
-  for (let cursor: string | undefined; ; ) {
+  for (let cursor: string | undefined; ;) {
     const step: SearchStep = await (search as SearchSource).search(at(...path), { ...request, cursor }, NEVER);
     steps.push(step);
     hits.push(...step.hits.map(({ address }) => address.path.slice(1).join("/")));

@@ -55,7 +55,7 @@ describe("the meanings of rows", () => {
     const decoder = {
       mayBeEncoded() {
         // Longer than one slice of work.
-        for (const end = performance.now() + 10; performance.now() < end; );
+        for (const end = performance.now() + 10; performance.now() < end;);
         return true;
       },
       async meanings() {

@@ -59,7 +59,7 @@ export async function searchTree(
   { top = TOP, afterFirstHit }: { readonly top?: Address; readonly afterFirstHit?: () => unknown } = {},
 ): Promise<SearchStep> {
   const hits: SearchHit[] = [];
-  for (let cursor: string | undefined; ; ) {
+  for (let cursor: string | undefined; ;) {
     const step = await source.search(top, { ...request, cursor, limit: hits.length ? 200 : 1 }, NEVER);
     if (!hits.length && step.hits.length) await afterFirstHit?.();
     hits.push(...step.hits);

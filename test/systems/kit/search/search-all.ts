@@ -18,7 +18,7 @@ export async function searchAll(
   const allHits: SearchHit[] = [];
   // A step without room for hits only returns the cursor, with which a failed first step can be repeated.
   let step: SearchStep = await source.search(address, { filter, entries, limit: 0 }, NEVER);
-  for (let left = retries; step.cursor !== undefined; ) {
+  for (let left = retries; step.cursor !== undefined;) {
     try {
       step = await source.search(address, { filter, entries, limit, cursor: step.cursor }, NEVER);
       allHits.push(...step.hits);

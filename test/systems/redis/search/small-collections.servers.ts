@@ -62,7 +62,7 @@ describe("small Redis collections in a search", () => {
     return using(opened({ url: server.url }), async (session) => {
       const request = { limit: 10_000, ...options, filter: compileFilter(query), allowTrace: true };
       const hits: string[] = [];
-      for (let cursor: string | undefined; ; ) {
+      for (let cursor: string | undefined; ;) {
         const step = (await session.search?.search(database(0), { ...request, cursor }, NEVER)) ?? assert.fail();
         for (const { address, found, item } of step.hits)
           hits.push([address.path, found, item.shape, Buffer.from(item.value ?? []).toString("latin1")].join());

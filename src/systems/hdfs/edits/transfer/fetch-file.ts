@@ -101,7 +101,7 @@ async function compareBlocks(
 }
 
 async function writeAll(handle: FileHandle, chunk: Uint8Array, offset: number, local: string): Promise<void> {
-  for (let at = 0; at < chunk.length; ) {
+  for (let at = 0; at < chunk.length;) {
     const { bytesWritten } = await handle.write(chunk, at, chunk.length - at, offset + at).catch(onDisk(local));
     at += bytesWritten;
   }

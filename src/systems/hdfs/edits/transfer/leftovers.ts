@@ -35,7 +35,7 @@ async function listHidden(
   const lister = new Lister(context.client);
   const found: Leftover[] = [];
   // Names with a dot in front are listed together, so the rest of a large directory is not read.
-  for (let after: ListingCursor | undefined = { index: 0, name: "." }; ; ) {
+  for (let after: ListingCursor | undefined = { index: 0, name: "." }; ;) {
     const batch = await lister.batch(directory, after, context.call()).catch(orFailure(context.signal));
     if (isFailure(batch)) return found;
     for (const status of batch.entries)

@@ -76,7 +76,7 @@ export const readBatches = (bytes: Uint8Array): readonly RecordBatch[] => readBa
 export function readBatchesBefore(bytes: Uint8Array, before?: bigint): BatchList {
   const view = toDataView(bytes);
   const batches: RecordBatch[] = [];
-  for (let at = 0; at + AT.checksum <= bytes.length; ) {
+  for (let at = 0; at + AT.checksum <= bytes.length;) {
     const firstOffset = view.getBigInt64(at);
     const size = AT.leaderEpoch + view.getInt32(at + AT.length);
     if (size < AT.checksum) throw new MalformedError(`a batch of ${size - AT.leaderEpoch} bytes`);

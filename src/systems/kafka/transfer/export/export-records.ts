@@ -64,7 +64,7 @@ async function* readRecords(
   for (const [topic, logs] of topics) {
     const notes = new TopicNotes(topic, run, registry, omissions.gaps);
     if (logs[0]) writeNote({ topic, partitionCount: logs[0].topic.partitions.length });
-    for (const waiting = logs.filter(countOffsets); waiting.length; ) {
+    for (const waiting = logs.filter(countOffsets); waiting.length;) {
       const merged = await openLogs(run, waiting.splice(0, MAX_MERGED_LOGS), omissions, signal);
       while (merged.length) {
         const log = merged.reduce(chooseEarlier);

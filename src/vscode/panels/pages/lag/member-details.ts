@@ -100,7 +100,7 @@ function memberRow(member: MemberSample, name: string, active: ActiveMember | un
 export function spans(numbers: readonly number[]): string {
   const sorted = [...numbers].sort((one, other) => one - other);
   const lines: string[] = [];
-  for (let begin = 0; begin < sorted.length; ) {
+  for (let begin = 0; begin < sorted.length;) {
     let end = begin;
     while (sorted[end + 1] === (sorted[end] ?? 0) + 1) end++;
     lines.push(end > begin ? `${sorted[begin]}–${sorted[end]}` : `${sorted[begin]}`);

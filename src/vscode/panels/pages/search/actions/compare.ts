@@ -52,7 +52,7 @@ async function previousValue(sessions: Sessions, { address, item }: SearchHit): 
   const filter = compileFilter({ key: item.key ?? undefined });
   const to = { offset: BigInt(String(item.facts.get("offset"))) };
   return withProgress(l10n.t("Looking for the previous value…"), async (signal) => {
-    for (let cursor: string | undefined; ; ) {
+    for (let cursor: string | undefined; ;) {
       const step = await sessions.searchStep(partition, { filter, to, limit: 1, cursor }, signal);
       if (step.hits[0] || step.state !== "searching") return step.hits[0];
       cursor = step.cursor;
