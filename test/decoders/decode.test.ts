@@ -114,7 +114,7 @@ describe("createDecoder", () => {
       "bytes",
       "content",
       '"0x00000000082a066e6577"',
-      "registry: There is no schema 8.",
+      "registry: The bytes begin like the schema ID 8, which the registry does not have.",
     ]);
     const broken: SchemaRegistry = { schema: () => Promise.reject(new TypeError("x is not a function")) };
     assert.match((await read({ registry: broken }, named(ORDER)))[3] ?? "", /x is not a function/);

@@ -73,7 +73,7 @@ describe("changing the keys of a real Redis", () => {
     const plan = await editor.plan("setKey", below(DB, "k"), answers);
     assert.match(planned(plan), /Replace the value of k\?\nDeletes the current value \(list with 2 elements\)/);
     await client.rpush("k", "c");
-    assert.match(await saidBy(plan.apply(() => {}, NEVER)), /^changed: The key k has changed in the meantime/);
+    assert.match(told(await plan.apply(() => {}, NEVER)), /^The key k has changed in the meantime/);
     assert.equal(await client.type("k"), "list");
     await editor.do("setKey", database(DB), answers);
     assert.equal(await client.get("k"), "new");
