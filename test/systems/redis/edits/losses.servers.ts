@@ -192,10 +192,7 @@ describe("what Redis edits destroy", () => {
     await client.hset("hash", { a: "1", b: "2" });
     const plan = await replace("hash", "hash", '{ "a": "3" }');
     await client.multi().hdel("hash", "a").hset("hash", "c", "4").exec();
-    await assert.rejects(
-      plan.apply(() => {}, NEVER),
-      { code: "changed" },
-    );
+    assert.equal((await plan.apply(() => {}, NEVER)).failed[0]?.code, "changed");
     assert.deepEqual(await client.hgetall("hash"), { b: "2", c: "4" });
   });
 

@@ -315,7 +315,7 @@ describe("the undo of Redis edits", () => {
       await client.hset("k", "a", "1");
       const plan = await editor.plan("replaceValue", keyAt(0, "k"), { type: "string", value: Buffer.of(1) });
       beforeFirst("WATCH", () => client.hset("k", "a", "2"));
-      assert.match(await saidBy(apply(plan)), /^changed/);
+      assert.equal((await apply(plan)).failed[0]?.code, "changed");
       assert.equal(await client.hget("k", "a"), "2");
     });
 

@@ -68,7 +68,7 @@ describe("the budget of a reading of the past", () => {
     };
     assert.deepEqual(await run("--check"), [0, undefined, true, false]);
     Object.assign(BUDGET, { logBytes: LOG_BYTES / 20 });
-    assert.deepEqual(await run("--check"), [3, [STANDING], true, true]);
-    assert.deepEqual(await run(), [0, [STANDING], true, true]);
+    assert.deepEqual(await run("--check"), [3, [STANDING], false, true]);
+    assert.deepEqual(await run(), [3, [STANDING], false, true]);
   });
 });

@@ -177,7 +177,7 @@ describe("the edits of a search's Redis keys", () => {
     const edits = await observer.withEdits(DB, NEVER, async (all) => all.ifMatching?.({ filter, readsValues: true }));
     const report = await apply(await (edits ?? assert.fail()).plan("delete", targets, {}, NEVER));
     assert.deepEqual(await listKeys(), ["c:15", "c:3"]);
-    assert.match(report, /^18 of 20 .*left alone: c:3.*Not changed: c:15. Other clients write too often/s);
+    assert.match(report, /^18 of 20 .*c:15. Other clients write too often.*c:3. Another client has written/s);
   });
 
   it("keeps the databases of a connection apart, and leaves out truncated names", async () => {
