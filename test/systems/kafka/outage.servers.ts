@@ -175,7 +175,7 @@ describe("a cluster whose broker goes away", () => {
       assert.equal(tree.describe("topics", "copied"), "under-replicated: 1 of 1 · ≤ 1 record");
       const { texts } = await readTable(session);
       assert.match(texts.split?.join("|") ?? "", /^unknown\|≥ \d+ B\|2\|unlimited\|/);
-      assert.match(texts.copied?.join("|") ?? "", /^1\|\d+ B\|1\|unlimited\|/);
+      assert.match(texts.copied?.join("|") ?? "", /^≤ 1\|\d+ B\|1\|unlimited\|/);
       assert.match(tree.describe("topics/split", "1") ?? "", /^offline/);
       assert.match(tree.describe("brokers", "2") ?? "", /^down/);
     });

@@ -59,7 +59,7 @@ describe("a cluster of Valkey 9 with several databases", () => {
 
   it("begins at the database of the URL", async () => {
     await withSession({ url: `${nodes[0]?.url}/3` }, {}, async (session) => {
-      assert.deepEqual(rowsOf(await allRows(session, ROOT)), ["db0: 0 keys", "db2: 19 keys", "db3: 0 keys"]);
+      assert.deepEqual(rowsOf(await allRows(session, ROOT)), ["db0: 0 keys", "db2: 19 keys", "db3: 0 keys · default"]);
     });
   });
 
