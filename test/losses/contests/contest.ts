@@ -62,6 +62,8 @@ export interface Arena {
   readonly proxies: readonly CutProxy[];
   /** Whether the server changes the target when it gets this request, as with Redis' EXEC. */
   isWrite(request: Buffer): boolean;
+  /** For a client that sends requests side by side, which only sometimes arrive as one chunk. */
+  splitRequests?(chunk: Buffer): Buffer[];
 }
 
 /** Declares the tests of one system. `getArena` is called after the file's `before`. */
@@ -194,8 +196,9 @@ class Trial {
     onRequest: (request: Buffer) => Promise<void> | undefined,
     during: () => Promise<T>,
   ): Promise<T> {
-    const { proxies } = this.arena;
-    for (const proxy of proxies) proxy.onChunk = (chunk, isRequest) => (isRequest ? onRequest(chunk) : undefined);
+    const { proxies, splitRequests = (chunk) => [chunk] } = this.arena;
+    for (const proxy of proxies)
+      proxy.onChunk = (chunk, isRequest) => (isRequest ? splitRequests(chunk).map(onRequest).find(Boolean) : undefined);
     try {
       return await during();
     } finally {

@@ -33,6 +33,12 @@ const HTTP_WRITE = /^(?:PUT|POST) \S*\/(?:connectors\/|subjects\/[^/]+\/versions
 const CLUSTER = root(PROFILE, "kafka");
 const COMPACTED = [{ name: "cleanup.policy", value: "compact" }];
 
+/** Kafka's requests begin with their length. One of HTTP stays whole, as its first letters give a huge length. */
+function splitRequests(chunk: Buffer): Buffer[] {
+  const end = chunk.length < 4 ? chunk.length : 4 + chunk.readUInt32BE(0);
+  return end < chunk.length ? [chunk.subarray(0, end), ...splitRequests(chunk.subarray(end))] : [chunk];
+}
+
 const toTopic = (name: string, ...below: readonly string[]) => child(CLUSTER, "topics", name, ...below);
 
 describe("edits of Kafka beside another client", () => {
@@ -68,6 +74,7 @@ describe("edits of Kafka beside another client", () => {
         registry: { url: `http://${await startProxy(registryPort)}${new URL(registryUrl).pathname}` },
       },
       proxies,
+      splitRequests,
       isWrite: (request) =>
         HTTP_WRITE.test(request.toString("latin1")) ||
         (request.length > 6 && request[0] === 0 && WRITING_APIS.includes(request.readInt16BE(4))),
