@@ -358,10 +358,11 @@ export interface PageRequest {
   /** True if a tree repeats the listing after a probe. The page must be as new as that probe, or have `listedAt`. */
   readonly isPoll?: boolean;
   /**
-   * True if the caller shows the first pages to a person. They sort numbers by value, join folders, and leave out what a
-   * page has as a tab. Each such page takes a pass over all names, so a caller that reads every page gets byte order.
+   * Where the rows are shown: in the sidebar, or in a program's list. Both get the same items in the same order. The
+   * sidebar joins folders, has a row for a note, and leaves out what a page has as a tab. It is absent for a walk, which
+   * needs neither the rows of ACLs nor the further requests that sort a server's pages.
    */
-  readonly isTree?: boolean;
+  readonly shownIn?: "sidebar" | "list";
   /** The formatted addresses of the folders that must keep their own row in a tree. See `Node.joinedFolder`. */
   readonly keptFolders?: readonly string[];
 }
@@ -433,8 +434,6 @@ export interface Node {
   readonly iconColor?: string;
   readonly tone?: Tone;
   readonly expandable: boolean;
-  /** True if a tree has rows below this one even if it is not `expandable`. See `PageRequest.isTree`. */
-  readonly hasTreeRows?: boolean;
   /** The folder that this row replaces in a tree, being its only content. The label begins with the folder's name. */
   readonly joinedFolder?: Address;
   /** True if `Session.read` returns a document for this node. */

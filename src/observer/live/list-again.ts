@@ -28,7 +28,7 @@ export async function listAgain(
   { addresses: keep = [], maxRows = 0 }: KeptRows,
   signal: AbortSignal,
 ): Promise<Listing> {
-  const common = { filter, keptFolders, isTree: true, isPoll: true };
+  const common = { filter, keptFolders, shownIn: "sidebar" as const, isPoll: true };
   let page = await sessions.children(parent, { ...common, limit, withParent: true }, signal);
   // A server may limit the size of a page. The last one is cut to what is missing, so that the level does not grow.
   const wanted = Math.min(limit, shown.length);

@@ -9,7 +9,7 @@ import { coverageOf, gap } from "../../core/coverage";
 import { errorMessage, Failure, orNothing } from "../../core/failure";
 import { age, size, text, verbatim } from "../../core/text";
 import { readPart } from "../../systems/kit/document-part";
-import { buildPage, compareNames, filtered, slicePage } from "../../systems/kit/paging";
+import { buildPage, filtered, sliceNames } from "../../systems/kit/paging";
 import { searchFiles } from "../../systems/kit/search/file-search";
 import { shortenPath, toLocalPath } from "./addresses";
 
@@ -43,8 +43,8 @@ async function listDirectory(parent: Address, request: PageRequest): Promise<Pag
   if (!own.expandable)
     return buildPage(request.cursor === undefined ? filtered([own], request.filter, ({ label }) => label) : []);
   const path = toLocalPath(parent);
-  const names = filtered(await readdir(path).catch(failAt(path)), request.filter, String).sort(compareNames);
-  const piece = slicePage(names, request, String);
+  const names = filtered(await readdir(path).catch(failAt(path)), request.filter, String);
+  const piece = sliceNames(names, request, String);
   const found = await Promise.all(
     piece.items.map((name) =>
       lstat(join(path, name)).then(

@@ -15,8 +15,9 @@ import { apiCompleteness, apiCoverage, apiOrigin, listOmissions } from "./comple
 
 export async function list<Link>(
   { observer, address, signal, frontEnd, screen, render }: Call<Link>,
-  request: PageRequest,
+  input: PageRequest,
 ): Promise<ApiPage<Link>> {
+  const request: PageRequest = { ...input, shownIn: "list" };
   const page = await (screen
     ? listScreened(observer, screen, address, request, signal)
     : observer.children(address, request, signal));

@@ -3,7 +3,7 @@ import { coverageOf } from "../../core/coverage";
 import { Failure } from "../../core/failure";
 import { nameMatcher } from "../../core/names/stored-forms";
 import { advise, text } from "../../core/text";
-import { selectPage } from "./tree-order";
+import { SortedRows, type TreePosition, toPosition } from "./tree-order";
 
 export interface Piece<T> {
   readonly items: readonly T[];
@@ -31,32 +31,36 @@ export function slicePage<T>(
   return left > 0 && last !== undefined ? { items: piece, next: getKey(last), left } : { items: piece };
 }
 
-export type NamePageRequest = Pick<PageRequest, "cursor" | "limit" | "filter" | "isTree">;
+export type NamePageRequest = Pick<PageRequest, "cursor" | "limit" | "filter" | "shownIn">;
+
+/** The order of each list that is being paged through, with the filter that it was ranked for. */
+const orders = new WeakMap<readonly unknown[], { readonly exact?: string; readonly rows: SortedRows }>();
 
 /**
- * Like `slicePage`, for a list of names. A tree gets it in the order of `compareNaturally`, after the name that equals
- * the filter.
- * @param items sorted by `compareNames`, unless the caller is a tree
+ * Like `slicePage`, for an unsorted list of names. The name that equals the filter comes first, and the others are in the
+ * order of `comparePositions`. A caller that passes the same array for each page has it sorted only once.
  */
 export function sliceNames<T>(items: readonly T[], request: NamePageRequest, getName: (item: T) => string): Piece<T> {
-  if (!request.isTree) return slicePage(items, request, getName);
   const { cursor, limit } = request;
   const exact = request.filter?.trim().toLowerCase();
-  const locate = (name: string) => ({ rank: exact && name.toLowerCase() === exact ? 0 : 1, name: Buffer.from(name) });
-  const names = items.map(getName);
-  const getRow = (index: number) => ({ index, ...locate(names[index] ?? "") });
-  const selecting = selectPage(items.length, getRow, cursor === undefined ? undefined : locate(cursor), limit);
-  let step = selecting.next();
-  while (!step.done) step = selecting.next();
-  const { rows, left } = step.value;
-  const piece = rows.flatMap(({ index }) => items.slice(index, index + 1));
+  const locate = (name: string) => toPosition(exact && name.toLowerCase() === exact ? 0 : 1, Buffer.from(name));
+  let order = orders.get(items);
+  if (!order || order.exact !== exact) {
+    const positions = items.map((item) => locate(getName(item)));
+    order = { exact, rows: new SortedRows(items.length, (index) => positions[index] as TreePosition) };
+    orders.set(items, order);
+  }
+  const paging = order.rows.page(cursor === undefined ? undefined : locate(cursor), limit);
+  let step = paging.next();
+  while (!step.done) step = paging.next();
+  const { indexes, left } = step.value;
+  const piece = indexes.map((index) => items[index] as T);
   const last = piece.at(-1);
   return left > 0 && last !== undefined ? { items: piece, next: getName(last), left } : { items: piece };
 }
 
-/** A name for `sliceNames` that sorts by a digit first. In a tree, a space keeps that apart from a number in the name. */
-export const rankName = (rank: number, name: string, { isTree }: NamePageRequest): string =>
-  `${rank}${isTree ? " " : ""}${name}`;
+/** A name for `sliceNames` that sorts by a digit first. The space keeps that apart from a number in the name. */
+export const rankName = (rank: number, name: string): string => `${rank} ${name}`;
 
 /** Marks the cursors of a list that was sorted here. Those of a server's pages begin with a digit. */
 const SORTED = "sorted/";
@@ -64,7 +68,7 @@ const SORTED = "sorted/";
 const MAX_GROWTH = 4;
 
 /**
- * One page of a list that the server pages in its own order. For a tree, a list of up to `maxItems` is read completely
+ * One page of a list that the server pages in its own order. If it is shown, a list of up to `maxItems` is read completely
  * and passed to `sliceNames`. The first page decides, so that the order does not change while a list grows.
  * @returns the page, with the other members of the last piece that was read
  */
@@ -74,9 +78,9 @@ export async function sliceServerList<T, P extends Piece<T>>(
   getName: (item: T) => string,
   read: (request: Pick<PageRequest, "cursor" | "limit">) => Promise<P>,
 ): Promise<P> {
-  const { cursor, limit, isTree } = request;
+  const { cursor, limit, shownIn } = request;
   const after = cursor?.startsWith(SORTED) ? cursor.slice(SORTED.length) : undefined;
-  if (!isTree || (cursor !== undefined && after === undefined)) return read({ cursor, limit });
+  if (!shownIn || (cursor !== undefined && after === undefined)) return read({ cursor, limit });
   let piece = await read({ cursor: undefined, limit });
   const all = [...piece.items];
   if (after === undefined && piece.next !== undefined && all.length + (piece.left ?? maxItems) > maxItems) return piece;
@@ -97,7 +101,13 @@ export async function sliceServerList<T, P extends Piece<T>>(
 /** Compares by code units, regardless of locale, as Kafka's own tools do. */
 export const compareNames = (one: string, other: string): number => (one < other ? -1 : one > other ? 1 : 0);
 
-export function filtered<T>(items: readonly T[], filter: string | undefined, getName: (item: T) => string) {
+/** Without a filter, this is the same array, whose order `sliceNames` may know. */
+export function filtered<T>(
+  items: readonly T[],
+  filter: string | undefined,
+  getName: (item: T) => string,
+): readonly T[] {
+  if (!filter?.trim()) return items;
   const matches = nameMatcher(filter);
   return items.filter((item) => matches(getName(item)));
 }

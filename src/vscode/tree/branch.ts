@@ -270,7 +270,7 @@ export class Branch {
         filter,
         refresh,
         keptFolders,
-        isTree: true,
+        shownIn: "sidebar" as const,
         withParent: request.cursor === undefined,
       };
       const page = await this.context.sessions.children(address, wanted, controller.signal);

@@ -375,7 +375,7 @@ export class ClusterTree implements Disposable {
       // A joined row stands for several steps.
       if (ids.indexOf(rowId(parent)) >= index) continue;
       // An entry of a collection has no row of its own.
-      if (parent.type === "node" && !parent.node.expandable && !parent.node.hasTreeRows) break;
+      if (parent.type === "node" && !parent.node.expandable) break;
       const branch = this.branch(parent);
       await branch.rows();
       const inPlace = branch.level.findInPlace(formatAddress(step));

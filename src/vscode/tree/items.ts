@@ -128,7 +128,7 @@ function nodeItem(node: Node, connection: Connection, extra: Extra = {}): TreeIt
   const label = node.title ? localize(node.title) : shown(node.label);
   const item = new TreeItem(
     node.shortLabel ?? label,
-    node.expandable || node.hasTreeRows ? TreeItemCollapsibleState.Collapsed : TreeItemCollapsibleState.None,
+    node.expandable ? TreeItemCollapsibleState.Collapsed : TreeItemCollapsibleState.None,
   );
   const tone = extra.tone ?? node.tone;
   item.description = localizeAll([

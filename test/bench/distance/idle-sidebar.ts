@@ -65,7 +65,7 @@ async function follow(observer: Observer, root: Address, below: readonly Address
 }
 
 async function expand(observer: Observer, parent: Address): Promise<FollowedLevel> {
-  const { nodes } = await observer.children(parent, { limit: PAGE_SIZE, isTree: true }, NEVER);
+  const { nodes } = await observer.children(parent, { limit: PAGE_SIZE, shownIn: "sidebar" }, NEVER);
   const level = {
     parent,
     nodes,

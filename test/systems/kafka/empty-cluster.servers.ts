@@ -63,7 +63,7 @@ describe("a new cluster", () => {
       for (const address of [at("acls"), at("acls", "topics", "orders")]) {
         await assert.rejects(session.children(address, { limit: 9 }, NEVER), failure);
         await assert.rejects(session.read(address, { offset: 0, length: 9 }, NEVER), failure);
-        const { nodes } = await session.children(address, { limit: 9, isTree: true }, NEVER);
+        const { nodes } = await session.children(address, { limit: 9, shownIn: "sidebar" }, NEVER);
         assert.deepEqual(
           nodes.map(({ label }) => label),
           ["No authorizer"],

@@ -253,7 +253,7 @@ export function browses(server: () => OwnNeighbour): void {
     const list = child(TOP, "many", "queues");
     for (const name of ["shard10", "shard9", "shard100"])
       await callManagement(server().port, "PUT", `queues/many/${name}`, { durable: true });
-    const request = { limit: 2, filter: "shard", isTree: true };
+    const request = { limit: 2, filter: "shard", shownIn: "sidebar" } as const;
     const first = await session.children(list, request, NEVER);
     const second = await session.children(list, { ...request, cursor: first.next }, NEVER);
     assert.deepEqual(

@@ -8,7 +8,7 @@ import { Failure, orUnknown } from "../../../core/failure";
 import { matcher } from "../../../core/names/matcher";
 import { count, size, type Text, text, verbatim } from "../../../core/text";
 import { inSense } from "../../../core/wording/in-sense";
-import { buildPage, compareNames, filtered, rankName, sliceNames } from "../../kit/paging";
+import { buildPage, filtered, rankName, sliceNames } from "../../kit/paging";
 import { type Columns, type Keyspace, readSystem, type Table } from "../client/schema";
 import { NODES } from "./target";
 import type { View } from "./view";
@@ -30,10 +30,9 @@ export async function topPage(view: View, request: PageRequest, signal: AbortSig
   const wanted = nodes.filter(({ label }) => matches(label) || withMatch.has(label));
   const sortKey = (node: Node) => {
     const [name = ""] = node.address.path;
-    return rankName(rank(name), name === NODES ? "" : name, request);
+    return rankName(rank(name), name === NODES ? "" : name);
   };
-  const sorted = wanted.sort((one, other) => compareNames(sortKey(one), sortKey(other)));
-  const piece = sliceNames(sorted, request, sortKey);
+  const piece = sliceNames(wanted, request, sortKey);
   return { ...buildPage(piece.items, piece), coverage: coverageOf(piece.items.length, ...gaps) };
 }
 
@@ -87,8 +86,7 @@ export async function tablePage(
   const named = filtered(tables, request.filter, ({ name }) => name);
   // A keyspace that matches by its own name is shown as a whole.
   const wanted = named.length || !matcher(request.filter)(keyspace) ? named : tables;
-  const sorted = [...wanted].sort((one, other) => compareNames(one.name, other.name));
-  const piece = sliceNames(sorted, request, ({ name }) => name);
+  const piece = sliceNames(wanted, request, ({ name }) => name);
   const nodes = piece.items.map((table) => tableNode(view, table));
   return { ...buildPage(nodes, piece), coverage: coverageOf(nodes.length, ...gaps) };
 }

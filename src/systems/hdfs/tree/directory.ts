@@ -17,7 +17,7 @@ import { parseTyped, requireTarget } from "./target";
 
 const MAX_SUGGESTIONS = 20;
 const MAX_COUNTED_LEVELS = 1_000;
-/** A tree reads up to this many entries to sort them. Each 1,000 are a request, and a line in the audit log. */
+/** Up to this many entries are read to show them sorted. Each 1,000 are a request, and a line in the audit log. */
 const MAX_SORTED_ENTRIES = 5_000;
 
 export interface Rows {
@@ -56,10 +56,10 @@ export class Directory {
   }
 
   async page(parent: Address, path: Path, request: PageRequest, call: Call): Promise<Page> {
-    const { refresh, resume, isPoll, isTree } = request;
+    const { refresh, resume, isPoll, shownIn } = request;
     const filter = request.filter?.trim();
-    // A tree reads further batches for its first page, and none of them may be left from an earlier listing.
-    if (refresh || isPoll || (isTree && !filter && request.cursor === undefined)) this.forget(path);
+    // Sorting reads further batches for the first page, and none of them may be left from an earlier listing.
+    if (refresh || isPoll || (shownIn && !filter && request.cursor === undefined)) this.forget(path);
     let entriesRead = 0;
     const read = async ({ cursor, limit }: Pick<PageRequest, "cursor" | "limit">) => {
       const rows = await this.rows(path, { after: parseCursor(cursor), filter, limit, resume, isPoll }, call);
@@ -68,7 +68,7 @@ export class Directory {
     };
     const getName = ({ name }: FileStatus) => name;
     const { items: entries, next, left, partial } = await sliceServerList(request, MAX_SORTED_ENTRIES, getName, read);
-    if (isTree && !filter) this.entriesRead.set(cacheKey(path, ""), entriesRead);
+    if (shownIn === "sidebar" && !filter) this.entriesRead.set(cacheKey(path, ""), entriesRead);
     return {
       nodes: entries.map((status) => childNode(parent, status)),
       ...(next && { next }),

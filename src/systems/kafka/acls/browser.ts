@@ -37,7 +37,8 @@ export class AclBrowser {
     if (isEntry(target)) return buildPage([]);
     const again = request.cursor === undefined || request.refresh;
     const acls = await this.lists.load(parent.path.join("/"), signal, () => this.fetch(target, signal), again);
-    if (request.isTree && !acls?.length) return buildPage([noteNode(parent, acls ? "noEntries" : "noAuthorizer")]);
+    const isSidebar = request.shownIn === "sidebar";
+    if (isSidebar && !acls?.length) return buildPage([noteNode(parent, acls ? "noEntries" : "noAuthorizer")]);
     if (!acls) throw noAuthorizer();
     if (target.is === "index") return listIndex(parent, target.by, acls, request);
     if (target.is === "all") {
@@ -48,7 +49,7 @@ export class AclBrowser {
       );
     }
     // A tree that is filtered for a topic must still show its prefixed and wildcard entries.
-    const wanted = request.isTree ? acls : acls.filter(matchAcl(request.filter));
+    const wanted = isSidebar ? acls : acls.filter(matchAcl(request.filter));
     const piece = slicePage(sortEntries(wanted), request, ({ key }) => key);
     return buildPage(
       piece.items.map(({ acl }) => entryNode(parent, target.by, acl)),
@@ -131,10 +132,9 @@ function matchAcl(filter: string | undefined): (acl: Acl) => boolean {
 
 function listIndex(parent: Address, by: AclIndex, acls: readonly Acl[], request: PageRequest): Page {
   const matches = matchAcl(request.filter);
-  const groups = [...Map.groupBy(acls, by === "resources" ? getResourceKey : ({ principal }) => principal)]
-    .filter(([, own]) => own.some(matches))
-    .sort(([one], [other]) => compareNames(one, other));
-  const piece = sliceNames(groups, request, ([key]) => key);
+  const groups = Map.groupBy(acls, by === "resources" ? getResourceKey : ({ principal }) => principal);
+  const wanted = [...groups].filter(([, own]) => own.some(matches));
+  const piece = sliceNames(wanted, request, ([key]) => key);
   return buildPage(
     piece.items.flatMap(([key, own]) => selectionNode(child(parent, key), by, own) ?? []),
     piece,

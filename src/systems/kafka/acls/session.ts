@@ -1,5 +1,5 @@
 import type { Address } from "../../../core/address";
-import type { Page, Session } from "../../../core/contract/system";
+import type { Session } from "../../../core/contract/system";
 import { Failure, orFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import type { RunCall } from "../call-context";
@@ -10,9 +10,11 @@ import { linkEditDenials, linkLagDenials, withDenialLink } from "./denials";
 import { aclsNode } from "./nodes";
 import { isInAcls, listAncestors, toAclAddress } from "./target";
 
+const LEVELS_WITH_ACLS: ReadonlySet<string> = new Set(["root", "topic", "groups", "group"]);
+
 /**
  * Adds `acls` to a session. A broker logs each denied request, so ACLs are requested only for their own addresses, and
- * are never polled. A tree has no rows for them if the cluster has no authorizer.
+ * are never polled. They have no rows if the cluster has no authorizer.
  */
 export function withAcls<
   S extends Session & Required<Pick<Session, "probe" | "readValue" | "search" | "edits" | "lag">>,
@@ -23,11 +25,17 @@ export function withAcls<
     async children(parent, request, signal) {
       if (isInAcls(parent)) return acls.list(parent, request, signal);
       const page = await withDenialLink(parent, session.children(parent, request, signal));
-      if (!request.isTree) return page;
+      const target = parseTarget(parent);
+      if (!request.shownIn || !target || !LEVELS_WITH_ACLS.has(target.is)) return page;
       if (hasNoAcls === undefined || (request.refresh && parent.path.length === 0))
         hasNoAcls = (await run(signal, ({ cluster }) => lacksAuthorizer(cluster)).catch(orFailure(signal))) === true;
-      if (hasNoAcls) return withoutAclRows(page);
-      return page.next === undefined ? appendAclsRow(parent, page) : page;
+      if (hasNoAcls) return page;
+      // Even a group without members has its ACLs to expand.
+      if (target.is === "groups") return { ...page, nodes: page.nodes.map((node) => ({ ...node, expandable: true })) };
+      if (page.next !== undefined) return page;
+      const names =
+        target.is === "topic" ? ["topics", target.topic] : target.is === "group" ? ["groups", target.group] : [];
+      return { ...page, nodes: [...page.nodes, aclsNode(toAclAddress(parent, ...names))] };
     },
     async probe(levels, signal) {
       const signals = await session.probe(levels, signal);
@@ -51,21 +59,4 @@ export function withAcls<
   const choose = (address: Address): Pick<Session, "find" | "describe" | "read"> =>
     isInAcls(address) ? acls : session;
   return { ...session, ...own };
-}
-
-/** A group without members has nothing else to expand. */
-const withoutAclRows = (page: Page): Page => ({
-  ...page,
-  nodes: page.nodes.map((node) => (node.hasTreeRows && !node.expandable ? { ...node, hasTreeRows: false } : node)),
-});
-
-function appendAclsRow(parent: Address, page: Page): Page {
-  const target = parseTarget(parent);
-  const append = (...names: readonly string[]) => ({
-    ...page,
-    nodes: [...page.nodes, aclsNode(toAclAddress(parent, ...names))],
-  });
-  if (target?.is === "topic") return append("topics", target.topic);
-  if (target?.is === "group") return append("groups", target.group);
-  return target?.is === "root" ? append() : page;
 }

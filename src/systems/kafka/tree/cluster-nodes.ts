@@ -6,7 +6,7 @@ import { isFailure, orFailure } from "../../../core/failure";
 import { count, size, type Text, text, verbatim } from "../../../core/text";
 import { inSense } from "../../../core/wording/in-sense";
 import { formatHostPort } from "../../kit/fields";
-import { buildPage, compareNames, compareNumbers, filtered, sliceNames, slicePage } from "../../kit/paging";
+import { buildPage, compareNumbers, filtered, sliceNames, slicePage } from "../../kit/paging";
 import { addressIn, type CallContext } from "../call-context";
 import {
   type Brokers,
@@ -62,7 +62,6 @@ function groupNode(call: CallContext, group: GroupListing): Node {
     icon: "organization",
     ...(tone ? { tone } : {}),
     expandable: state !== "Empty" && state !== "Dead",
-    hasTreeRows: true,
     opens: "lag",
     readable: true,
     role: text("consumer group"),
@@ -82,8 +81,7 @@ export async function findGroup(call: CallContext, id: string): Promise<Node | u
 export async function memberPage(call: CallContext, id: string, request: PageRequest): Promise<Page> {
   const probed = call.round?.described.get(id);
   const { details } = probed && "details" in probed ? probed : await needGroup(call.cluster, id);
-  const members = [...details.members].sort((one, other) => compareNames(one.id, other.id));
-  const piece = sliceNames(members, request, (member) => member.id);
+  const piece = sliceNames(details.members, request, (member) => member.id);
   return buildPage(
     piece.items.map((member) => memberNode(call, id, member)),
     piece,

@@ -85,7 +85,7 @@ class Signals {
   private ofTopics(level: KafkaLevel): LevelSignal {
     const { metadata, topics, extents } = this.round;
     if (!metadata) return "never";
-    const { items, left, total } = sliceTopics(this.call, metadata.topics, { ...level, isTree: true });
+    const { items, left, total } = sliceTopics(this.call, metadata.topics, level);
     const rows: string[] = [];
     for (const { name, partitions } of items) {
       const topic = topics.get(name);

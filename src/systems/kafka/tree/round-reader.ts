@@ -50,7 +50,7 @@ export class RoundReader {
     const lists = isWhole ? levels.filter(({ target }) => target?.is === "topics") : [];
     const shown = selectTopics([
       ...metadata.topics.filter(({ name }) => expanded.has(name)).map((topic) => [topic]),
-      ...lists.map((level) => sliceTopics(call, metadata.topics, { ...level, isTree: true }).items),
+      ...lists.map((level) => sliceTopics(call, metadata.topics, level).items),
     ]);
     const [extents, topics, compactedAt, groups, brokers] = await Promise.all([
       this.extents.fetch(cluster, shown),

@@ -1,4 +1,3 @@
-import { selectPage } from "../tree-order";
 import { type Arena, BLOCK_MASK, compareBytes, headerLength, nameLength } from "./arena";
 import { ByteList, copyBytes } from "./byte-list";
 
@@ -113,19 +112,6 @@ export function namesAfter(names: Names, prefix: Uint8Array, after: Uint8Array |
     used = end;
   }
   return list;
-}
-
-/** Like `namesAfter`, in the order of a tree. Each call takes one pass over all names with the prefix. */
-export function* namesAfterInTree(
-  names: Names,
-  prefix: Uint8Array,
-  after: Uint8Array | undefined,
-  limit: number,
-): Generator<void, Buffer[]> {
-  const begin = lowerBound(names, prefix);
-  const getRow = (index: number) => ({ rank: 0, name: nameAt(names, begin + index) });
-  const { rows } = yield* selectPage(countBelow(names, prefix), getRow, after && { rank: 0, name: after }, limit);
-  return rows.map(({ name }) => Buffer.from(name));
 }
 
 /** The first index below `size` for which `isAfter` is true, or `size`. `isAfter` must stay true from there on. */

@@ -113,7 +113,7 @@ export class NameTree {
     const { rows, next, left } = await view.page(prefix, this.options.delimiter(), request, signal);
     // A scan with gaps may have missed a second child.
     const areUsual = (gaps: readonly Gap[] = []) => gaps.every((gap) => this.options.isUsualGap?.(gap));
-    const mayJoin = request.isTree && areUsual(known.gaps);
+    const mayJoin = request.shownIn === "sidebar" && areUsual(known.gaps);
     const kept = new Set(request.keptFolders);
     const contents = rows.map((row) => (mayJoin && !Buffer.isBuffer(row) ? this.join(view.names, row, kept) : row));
     const names = contents.filter((row) => Buffer.isBuffer(row));
@@ -132,7 +132,7 @@ export class NameTree {
       if (content === row || Buffer.isBuffer(row)) return node;
       return { ...node, joinedFolder: namespaceAt(this.options.top, row.prefix) };
     });
-    const expands = request.isTree && request.filter?.trim() && cursor === undefined;
+    const expands = request.filter?.trim() && cursor === undefined;
     const folders = nodes.filter(({ expandable }) => expandable).map(({ address }) => address);
     return {
       ...(prefix.length
@@ -144,7 +144,7 @@ export class NameTree {
       nodes,
       ...(expands ? { toExpand: view.names.order.length <= MAX_EXPANDED_MATCHES ? folders : folders.slice(0, 1) } : {}),
       ...(next === undefined ? {} : { next, ...(isLowerBound ? {} : { left }) }),
-      ...(request.isTree && prefix.length && isLowerBound && areUsual(gaps) ? { repeatsGaps: true } : {}),
+      ...(prefix.length && isLowerBound && areUsual(gaps) ? { repeatsGaps: true } : {}),
       ...(listedAt === undefined ? {} : { listedAt }),
       coverage: coverageOf(nodes.length, ...gaps),
     };

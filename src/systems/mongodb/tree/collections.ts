@@ -4,7 +4,7 @@ import type { Node, Page, PageRequest } from "../../../core/contract/system";
 import { coverageOf } from "../../../core/coverage";
 import { type Failure, isFailure } from "../../../core/failure";
 import { count, size, type Text, text } from "../../../core/text";
-import { buildPage, compareNames, filtered, rankName, sliceNames } from "../../kit/paging";
+import { buildPage, filtered, rankName, sliceNames } from "../../kit/paging";
 import type { CollectionName, Databases, Listed, Queries, Statistics } from "../client/queries";
 import { isQuery } from "./filter";
 
@@ -20,9 +20,8 @@ export const isOwnDatabase = (name: Uint8Array): boolean => OWN.has(shown(name))
 /** The server's own databases come last. */
 export function databasesPage(root: Address, { databases, skipped }: Databases, request: PageRequest): Page {
   const sortKey = (database: Database) =>
-    rankName(Number(isOwnDatabase(database.name)), Buffer.from(database.name).toString("latin1"), request);
-  const sorted = databases.toSorted((one, other) => compareNames(sortKey(one), sortKey(other)));
-  const piece = sliceNames(sorted, request, sortKey);
+    rankName(Number(isOwnDatabase(database.name)), Buffer.from(database.name).toString("latin1"));
+  const piece = sliceNames(databases, request, sortKey);
   const nodes = piece.items.map((database) => databaseNode(root, database));
   return { ...buildPage(nodes, piece), coverage: coverageOf(nodes.length, skipped) };
 }
@@ -52,8 +51,7 @@ export async function collectionsPage(
 ): Promise<Page> {
   const filter = isQuery(request.filter) ? undefined : request.filter;
   const wanted = filtered(await queries.collections(db, signal), filter, ({ name }) => shown(name));
-  const names = wanted.map((listed) => ({ ...listed, key: Buffer.from(listed.name).toString("latin1") }));
-  const piece = sliceNames(names, request, ({ key }) => key);
+  const piece = sliceNames(wanted, request, ({ name }) => Buffer.from(name).toString("latin1"));
   return buildPage(await collectionNodes(queries, parent, db, piece.items, signal, request.isPoll), piece);
 }
 

@@ -6,7 +6,7 @@ import { coverageOf, gap } from "../../../core/coverage";
 import { withDeadline } from "../../../core/deadline";
 import { orNothing, orUnknown } from "../../../core/failure";
 import { text } from "../../../core/text";
-import { buildPage, compareNames, filtered, fixedPage, sliceNames, sliceServerList } from "../../kit/paging";
+import { buildPage, filtered, fixedPage, sliceNames, sliceServerList } from "../../kit/paging";
 import { RecentCache } from "../../kit/recent-cache";
 import type { RabbitRequest } from "../allowed";
 import { type Api, type Fields, numberIn, textIn } from "../client/api";
@@ -253,11 +253,10 @@ export class RabbitTree {
   }
 
   private async load(list: WholeList, signal: AbortSignal, again: boolean): Promise<readonly Fields[]> {
-    const { request, names, columns, vhost, getName } = list;
+    const { request, names, columns, vhost } = list;
     const read = async () => {
       const listed = await this.api.list(request, names, signal, columns);
-      const rows = request === "GET /api/vhosts" ? await this.addTotals(listed, signal) : listed;
-      return [...rows].sort((one, other) => compareNames(getName(one), getName(other)));
+      return request === "GET /api/vhosts" ? this.addTotals(listed, signal) : listed;
     };
     const all = await this.lists.load(getListKey(list), signal, read, again);
     this.lengths.set(getListKey(list), all.length);

@@ -6,7 +6,7 @@ import type { Node, Page, PageRequest } from "../../../core/contract/system";
 import { coverageOf, gap } from "../../../core/coverage";
 import { Failure, hasCode, isFailure, orFailure } from "../../../core/failure";
 import { plural, type Text, text, verbatim } from "../../../core/text";
-import { buildPage, compareNames, filtered, sliceNames } from "../../kit/paging";
+import { buildPage, filtered, sliceNames } from "../../kit/paging";
 import { type Command, fullName } from "../allowed";
 import type { Opened } from "../client/connect";
 import { isRefusal, refusalText } from "../client/refusals";
@@ -64,20 +64,16 @@ export async function channelRows(
     ...(await list("channel", ["PUBSUB", "CHANNELS"])),
     ...(await list("sharded", ["PUBSUB", "SHARDCHANNELS"])),
   ];
-  const keyed = new Map(all.map((channel) => [`${channel.name.toString("hex")} ${channel.kind}`, channel]));
-  const sorted = filtered([...keyed], request.filter, ([, { name }]) => shown(name)).sort(([one], [other]) =>
-    compareNames(one, other),
-  );
   // The suffix, which no byte can be, tells a sharded channel from its namesake.
-  const piece = sliceNames(sorted, request, ([key, { name, kind }]) =>
-    request.isTree ? `${name.toString("latin1")}${kind === "sharded" ? "\u0100" : ""}` : key,
+  const getKey = ({ name, kind }: (typeof all)[number]) =>
+    `${name.toString("latin1")}${kind === "sharded" ? "\u0100" : ""}`;
+  const distinct = [...new Map(all.map((channel) => [getKey(channel), channel])).values()];
+  const piece = sliceNames(
+    filtered(distinct, request.filter, ({ name }) => shown(name)),
+    request,
+    getKey,
   );
-  const nodes = await channelNodes(
-    opened,
-    parent,
-    piece.items.map(([, channel]) => channel),
-    signal,
-  );
+  const nodes = await channelNodes(opened, parent, piece.items, signal);
   return { ...buildPage(nodes, piece), coverage: coverageOf(nodes.length, ...gaps) };
 }
 

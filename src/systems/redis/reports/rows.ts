@@ -35,11 +35,11 @@ export const reportNode = (root: Address, { id, ...look }: ReportRow): Node => (
 /** One page of a connection's rows: its databases, the channels, then the reports. The cursor of these is their first id. */
 export async function withReports(
   root: Address,
-  { cursor, limit, isTree }: PageRequest,
+  { cursor, limit, shownIn }: PageRequest,
   databases: () => Promise<Page>,
 ): Promise<Page> {
   // The editor has the reports as tabs of the server's page.
-  const rows = [channelsNode(root), ...(isTree ? [] : ROWS).map((row) => reportNode(root, row))];
+  const rows = [channelsNode(root), ...(shownIn === "sidebar" ? [] : ROWS).map((row) => reportNode(root, row))];
   const first = rows.findIndex(({ address }) => address.path[0] === cursor);
   const page: Page = first < 0 ? await databases() : { nodes: [], coverage: coverageOf(0) };
   if (page.next !== undefined) return { ...page, left: (page.left ?? 0) + rows.length };

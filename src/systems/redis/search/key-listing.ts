@@ -5,10 +5,9 @@ import { child } from "../../../core/address";
 import type { Gap } from "../../../core/contract/coverage";
 import type { SearchHit, SearchRequest, SearchStep } from "../../../core/contract/search";
 import { coverageOf, gap, IN_PROGRESS, pendingGap, searchStatus } from "../../../core/coverage";
-import { inSlices } from "../../../core/deadline";
 import { hasCode, isFailure } from "../../../core/failure";
 import { text, time } from "../../../core/text";
-import { countBelow, namesAfter, namesAfterInTree } from "../../kit/names/level";
+import { countBelow, namesAfter } from "../../kit/names/level";
 import { countText, MIN_LONG_NAME_BYTES } from "../../kit/names/name-tree";
 import { NamedItem, UNREAD_CONTENT } from "../../kit/search/items";
 import { LONG_NAMES } from "../../kit/search/listings/keys";
@@ -22,7 +21,7 @@ export type KeyFolder = Extract<RedisTarget, { kind: "database" | "namespace" }>
 const MAX_RESCANNED = 20_000;
 /** The names that one step tests. */
 const MAX_TESTED = 2_000;
-/** More names are tested in the order of their bytes, since the tree's order costs each step a pass over all of them. */
+/** More names are tested in the order of their bytes, which needs no sorting. */
 const MAX_IN_TREE_ORDER = 20_000;
 
 const UNTESTED = text("The condition could not be tested on them. Check the user's permissions.");
@@ -82,7 +81,7 @@ export async function listKeys(
   const known = countBelow(view.names, prefix);
   const { inTreeOrder = keyTable?.isBrowsed || known <= MAX_IN_TREE_ORDER } = start;
   const names = inTreeOrder
-    ? await inSlices(namesAfterInTree(view.names, prefix, from, MAX_TESTED), signal)
+    ? await view.listAfter(prefix, from, MAX_TESTED, signal)
     : namesAfter(view.names, prefix, from, MAX_TESTED).toArray();
   const allFacts =
     filter.readsKeyFacts && names[0]

@@ -38,9 +38,7 @@ export function znodeTree(client: Client, top: Address): Pick<Session, "children
         signal,
         request.cursor === undefined || request.refresh,
       );
-      // There may be 100,000 names, and this is called for each page.
-      const names = request.filter?.trim() ? filtered(all, request.filter, shown) : all;
-      const { items: page, ...more } = sliceNames(names, request, (name) => name);
+      const { items: page, ...more } = sliceNames(filtered(all, request.filter, shown), request, (name) => name);
       const paths = page.map((name) => pathBelow(path, name));
       const stats = await client.ask(paths.map(exists), signal);
       const nodes = stats.flatMap((stat, index) => {

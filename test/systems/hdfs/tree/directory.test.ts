@@ -45,7 +45,7 @@ describe("the pages of a directory", () => {
       const lister = new MemoryLister(Array.from({ length: size }, (_, n) => `day=${n}`).sort(), 1_000);
       const directory = new Directory(lister);
       const list = (cursor?: string) =>
-        directory.page(root("p", "hdfs"), ["d"], { cursor, limit: 2, isTree: true }, call);
+        directory.page(root("p", "hdfs"), ["d"], { cursor, limit: 2, shownIn: "sidebar" }, call);
       const first = await list();
       const cost = [lister.asked, directory.countChecked(["d"], undefined)];
       return [[...first.nodes, ...(await list(first.next)).nodes].map(({ label }) => label).join(), ...cost];

@@ -33,7 +33,7 @@ const ADDED = [
 export function describeAcls(getCluster: () => SecuredCluster): void {
   describe("its ACLs", () => {
     const sent = new SentLog();
-    const TREE = { limit: 100, isTree: true };
+    const TREE = { limit: 100, shownIn: "sidebar" } as const;
     let admin: Session;
     let alice: Session;
 
@@ -134,7 +134,7 @@ export function describeAcls(getCluster: () => SecuredCluster): void {
         await assert.rejects(read("acls", ...path), { code: "notFound" });
     });
 
-    it("are rows of trees only, and are not requested by browsing, tooltips or polls", async () => {
+    it("are rows of the sidebar and of a program's list, and are not requested by browsing, tooltips or polls", async () => {
       const countRequests = () => sent.after(0).filter(({ operation }) => operation.startsWith("DescribeAcls")).length;
       const before = countRequests();
       for (const path of [[], ["topics", "allowed"], ["groups", "mine"]]) {
@@ -144,6 +144,11 @@ export function describeAcls(getCluster: () => SecuredCluster): void {
         assert.deepEqual(
           nodes.map(({ address }) => address),
           [...listed.map(({ address }) => address), own],
+        );
+        const ofProgram = await alice.children(at(...path), { limit: 100, shownIn: "list" }, NEVER);
+        assert.deepEqual(
+          ofProgram.nodes.map(({ address }) => address),
+          nodes.map(({ address }) => address),
         );
         assert.deepEqual(alice.ancestors?.(own).at(-1)?.path ?? [], path);
         for (const address of [at(...path), own]) await alice.describe(address, NEVER);

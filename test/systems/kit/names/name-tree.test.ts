@@ -58,7 +58,7 @@ describe("a tree of names", () => {
   it("keeps its shape beside a usual gap, and marks that gap as a repetition below the first level", async () => {
     const usual = { state: "final", why: text("usual") } as const;
     const list = (gap: Gap, parent = TOP) =>
-      tree(gap).children(parent, { limit: 5, isTree: true, filter: "app:x" }, NEVER);
+      tree(gap).children(parent, { limit: 5, shownIn: "sidebar", filter: "app:x" }, NEVER);
     const [top, folder] = [await list(usual), await list(usual, namespaceAt(TOP, "app:"))];
     assert.deepEqual([top.nodes[0]?.label, top.repeatsGaps, isComplete(top.coverage)], ["app:x", undefined, false]);
     assert.deepEqual([folder.repeatsGaps, isComplete(folder.coverage)], [true, false]);

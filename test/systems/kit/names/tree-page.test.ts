@@ -31,17 +31,17 @@ async function list(keys: readonly string[], prefix: string, request: Partial<Pa
         readable: true,
       })),
   });
-  return tree.children(prefix ? namespaceAt(TOP, prefix) : TOP, { limit: 500, isTree: true, ...request }, NEVER);
+  return tree.children(prefix ? namespaceAt(TOP, prefix) : TOP, { limit: 500, shownIn: "sidebar", ...request }, NEVER);
 }
 
 const listLabels = ({ nodes }: Page) => nodes.map(({ label }) => label);
 const withTwoKeys = (...prefixes: string[]) => prefixes.flatMap((prefix) => [`${prefix}a`, `${prefix}b`]);
 
 describe("the pages of keys in a tree", () => {
-  it("sort numbers as numbers, while programs get the order of bytes", async () => {
+  it("sort numbers as numbers, for programs too", async () => {
     const keys = [...withTwoKeys("u10:", "u2:", "u:"), "10", "9"];
     assert.deepEqual(listLabels(await list(keys, "")), ["u:", "u2:", "u10:", "9", "10"]);
-    assert.deepEqual(listLabels(await list(keys, "", { isTree: false })), ["u10:", "u2:", "u:", "10", "9"]);
+    assert.deepEqual(listLabels(await list(keys, "", { shownIn: "list" })), ["u:", "u2:", "u10:", "9", "10"]);
   });
 
   it("begin with what the filter names exactly", async () => {
@@ -74,7 +74,7 @@ describe("the pages of keys in a tree", () => {
 
   it("join nothing for programs, during a scan, or in use", async () => {
     const plain = ["9:", "10:", "11:", "12:", "8"];
-    assert.deepEqual(listLabels(await list(RIDERS, "r:", { isTree: false })), ["10:", "11:", "12:", "9:", "8"]);
+    assert.deepEqual(listLabels(await list(RIDERS, "r:", { shownIn: "list" })), ["9:", "10:", "11:", "12:", "8"]);
     assert.deepEqual(listLabels(await list(RIDERS, "r:", {}, [{ state: "scanning", why: text("gone") }])), plain);
     const keptFolders = ["r:9:", "r:10:"].map((prefix) => formatAddress(namespaceAt(TOP, prefix)));
     assert.deepEqual(listLabels(await list(RIDERS, "r:", { keptFolders })), plain);
@@ -87,7 +87,6 @@ describe("the pages of keys in a tree", () => {
     assert.deepEqual(await listExpanded(many.slice(0, 4), { filter: "42" }), ["r:42:", "r:-1-42:"]);
     assert.deepEqual(await listExpanded([...many, "r:42"], { filter: "42" }), ["r:42:"]);
     assert.equal(await listExpanded(many, {}), undefined);
-    assert.equal(await listExpanded(many, { filter: "42", isTree: false }), undefined);
   });
 
   it("have each untouched key in exactly one row beside a writer", async () => {

@@ -34,7 +34,7 @@ const HIDDEN: Missing = {
 export async function readTopicTable(call: CallContext): Promise<TabTable> {
   const { cluster } = call;
   const [metadata, isLimited] = await Promise.all([fetchMetadata(cluster, "all"), isRestricted(cluster)]);
-  const listed = sliceTopics(call, metadata.topics, { limit: metadata.topics.length, isTree: true }).items;
+  const listed = sliceTopics(call, metadata.topics, { limit: metadata.topics.length }).items;
   const [topics, { extent, failures }, sizes, retention, readers] = await Promise.all([
     withObservers(cluster, listed),
     fetchExtents(cluster, listed),

@@ -2,7 +2,7 @@
 import type { Address } from "../../../../../core/address";
 import type { SearchHit } from "../../../../../core/contract/search";
 import { text } from "../../../../../core/text";
-import { comparePositions } from "../../../../../systems/kit/tree-order";
+import { comparePositions, toPosition } from "../../../../../systems/kit/tree-order";
 import { cellText } from "../../../../../webview/panel/lines";
 import type { Cell, Column, Fields, Row } from "../../../../../webview/panel/protocol/table";
 import type { RowView, Table } from "../../../frame/kind";
@@ -47,7 +47,7 @@ function sortLikeTree(snapshot: PlacesSnapshot): readonly SearchHit[] {
   const matchesName = compileNameMatch(snapshot);
   const ranked = snapshot.hits.map((hit) => {
     const name = hit.item.key ?? new Uint8Array();
-    return { hit, name, rank: matchesName?.(name) ? 0 : 1 };
+    return { hit, ...toPosition(matchesName?.(name) ? 0 : 1, name) };
   });
   return ranked.sort(comparePositions).map(({ hit }) => hit);
 }
