@@ -1,7 +1,7 @@
 // What `--check` counts as bad: whatever has the severity of an error or a warning.
 
 import type { ApiChanges, ApiHealth, ApiLag, ApiLocks } from "../api";
-import { LOCK_RULES } from "../features/rules/catalog";
+import { LAG_RULES, LOCK_RULES } from "../features/rules/catalog";
 import { isProblem } from "../features/rules/level";
 import { nameLockFinding } from "./output/lock-findings";
 
@@ -9,7 +9,9 @@ import { nameLockFinding } from "./output/lock-findings";
 export const checkLag = ({ groups, jobQueues }: ApiLag): readonly string[] =>
   [...groups, ...jobQueues]
     .filter(({ verdict }) => isProblem(verdict.severity))
-    .map(({ group, verdict }) => `${group} is ${verdict.state}.`);
+    .map(({ group, verdict: { state, cause } }) =>
+      state in LAG_RULES || !cause ? `${group} is ${state}.` : `${group}: ${cause.text}`,
+    );
 
 export const checkLocks = ({ locks, findings }: ApiLocks): readonly string[] => [
   ...checkLockFindings({ findings }),

@@ -1,6 +1,7 @@
 // The rules, with their summaries and severities. A health rule states its own severity, since that depends on the evidence.
 
 import { type Text, text } from "../../core/text";
+import { isCrashLoop } from "../lag/containers/group-containers";
 import type { GroupLag, VerdictState } from "../lag/snapshot";
 import type { HoldRule, LockFinding } from "../locks/recording/snapshot";
 import type { LockState, LockStatus } from "../locks/snapshot";
@@ -235,8 +236,19 @@ export const RULE_SUMMARIES: readonly (readonly [rule: string, summary: Text])[]
 
 export const RULE_IDS: readonly string[] = RULE_SUMMARIES.map(([rule]) => rule);
 
-export const listLagRules = ({ verdict }: Pick<GroupLag, "verdict">): readonly StateRule[] =>
-  [lagRules.get(verdict.state) ?? []].flat();
+/**
+ * The rule that a group breaks, if any. Two facts show a stall before its verdict can: a container that keeps exiting, and a
+ * malformed record at which the group stands. The record is only a warning, since the consumer may yet get past it.
+ */
+export function listLagRules(group: Pick<GroupLag, "verdict" | "containers" | "malformed">): readonly StateRule[] {
+  const own = lagRules.get(group.verdict.state);
+  const rule = toRuleId("lag", "STALLED");
+  if (own?.severity !== "error" && isCrashLoop(group)) return [{ rule, severity: LAG_RULES.STALLED }];
+  return own ? [own] : group.malformed ? [{ rule, severity: "warning" }] : [];
+}
+
+/** How serious a group's problem is, after the user's settings. It is undefined if the group has none. */
+export const findLagLevel = (group: GroupLag): RuleLevel | undefined => group.level ?? listLagRules(group)[0]?.severity;
 
 export const listLockRules = ({ state, warning }: LockStatus): readonly StateRule[] =>
   (warning ? [state, "heldLong"] : [state]).flatMap((one) => lockRules.get(one) ?? []);

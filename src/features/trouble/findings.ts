@@ -9,8 +9,8 @@ import { type GroupLag, getDeadLetters, isHeldByRebalance, isMeasuring, type Lag
 import { listHoldProblems } from "../locks/attach-findings";
 import type { HoldRule, LockFinding } from "../locks/recording/snapshot";
 import { isExcused, type LockSnapshot, type LockStatus } from "../locks/snapshot";
-import { findHoldLevel, LAG_RULES, LOCK_RULES } from "../rules/catalog";
-import { isProblem, type Leveled, type Severity } from "../rules/level";
+import { findHoldLevel, findLagLevel, LAG_RULES, LOCK_RULES, listLockRules } from "../rules/catalog";
+import { isProblem, type RuleLevel, type Severity } from "../rules/level";
 
 type RuledState = keyof typeof LAG_RULES | keyof typeof LOCK_RULES;
 export type TroubleState =
@@ -58,29 +58,24 @@ const HINTS: readonly TroubleState[] = ["silent", "rebalancing", "exited", "ofte
 /** Whether a state breaks no rule, but is worth a look. */
 export const isHint = (state: TroubleState): boolean => HINTS.includes(state);
 
-const SEVERITIES: Readonly<Record<RuledState, Severity>> = { ...LAG_RULES, ...LOCK_RULES };
-
-const isRuled = (state: string): state is RuledState => state in SEVERITIES;
+const isRuled = (state: string): state is RuledState => state in LAG_RULES || state in LOCK_RULES;
 
 const formatMissing = (missing: Missing): Text => missingGap(missing).why;
 
 /** Nothing if the user has lowered or ignored the rule. */
-function applyLevel(id: string, state: RuledState, { level }: Leveled): TroubleFinding[] {
-  const severity = level ?? SEVERITIES[state];
-  return severity !== "off" && isProblem(severity) ? [{ id, state, severity }] : [];
-}
+const atLevel = (level: RuleLevel | undefined, finding: Omit<TroubleFinding, "severity">): TroubleFinding[] =>
+  level === "error" || level === "warning" ? [{ ...finding, severity: level }] : [];
 
 function judgeGroup(group: GroupLag): TroubleFinding[] {
   const { id } = group.sample;
   const { state, stalledFor, isLowerBound } = group.verdict;
-  if (getDeadLetters(group)) return applyLevel(id, "STOPPED", group).map((one) => ({ ...one, state: "deadLetters" }));
-  if (isCrashLoop(group) && group.level !== "off" && state !== "DATA_LOSS")
-    return [{ id, state: "exiting", severity: "error" }];
+  const level = findLagLevel(group);
+  if (getDeadLetters(group)) return atLevel(level, { id, state: "deadLetters" });
+  if (isCrashLoop(group) && state !== "DATA_LOSS") return atLevel(level, { id, state: "exiting" });
   if (group.ownAction) return [];
-  if (state === "STALLED" && stalledFor && !isLowerBound)
-    return applyLevel(id, state, group).map((one) => ({ ...one, stalledFor }));
-  if (isRuled(state)) return applyLevel(id, state, group);
-  if (group.malformed) return [{ id, state: "malformed", severity: "warning" }];
+  if (state === "STALLED" && stalledFor && !isLowerBound) return atLevel(level, { id, state, stalledFor });
+  if (isRuled(state)) return atLevel(level, { id, state });
+  if (group.malformed) return atLevel(level, { id, state: "malformed" });
   if (group.containers?.note?.kind === "exit") return [{ id, state: "exited", severity: "info" }];
   if (state === "SILENT") return [{ id, state: "silent", severity: "info" }];
   if (isHeldByRebalance(group.verdict)) return [{ id, state: "rebalancing", severity: "info" }];
@@ -96,7 +91,7 @@ function judgeFailedJobs({ sample }: GroupLag): TroubleFinding[] {
 function judgeLock(lock: LockStatus): TroubleFinding[] {
   if (isExcused(lock)) return [];
   const state = lock.warning ? "heldLong" : lock.state;
-  if (isRuled(state)) return applyLevel(lock.id, state, lock);
+  if (isRuled(state)) return atLevel(lock.level ?? listLockRules(lock)[0]?.severity, { id: lock.id, state });
   if (state === "unknown") return [{ id: lock.id, state, severity: "info" }];
   return lock.oftenExpires && !lock.finding ? [{ id: lock.id, state: "oftenExpires", severity: "info" }] : [];
 }

@@ -1,9 +1,12 @@
 import assert from "node:assert/strict";
+import { checkLag } from "../../../src/cli/verdicts";
 import type { GroupSample } from "../../../src/core/contract/lag";
 import type { Program } from "../../../src/core/contract/programs";
 import { inSlices } from "../../../src/core/deadline";
 import { inEnglish } from "../../../src/core/text";
 import { markPrograms } from "../../../src/features/lag/programs/mark-programs";
+import { applyToLag } from "../../../src/features/rules/apply-policy";
+import { FindingPolicy } from "../../../src/features/rules/policy";
 import { findInGroups } from "../../../src/features/trouble/findings";
 import { apiLag } from "../../../src/observer/operations/lag";
 import { describeFinding } from "../../../src/vscode/panels/pages/lag/finding-text";
@@ -83,6 +86,16 @@ describe("a group whose members run in containers", () => {
     assert.match(readFinding(), /^worker keeps exiting at orders\/1, offset 1\. worker-1 exited with code 1, and was/);
     await watch(2 * MINUTE, ["6b", 1, 1], ["5b", 2, 2]);
     assert.deepEqual([readRow(), listStates()], ["OK (ok)", []]);
+  });
+
+  it("fails a check as soon as the sidebar is red, unless its stall is accepted", async () => {
+    await crashTwice();
+    const snapshot = scenario.last ?? assert.fail();
+    const [{ group: id, verdict } = assert.fail()] = apiLag(snapshot).groups;
+    assert.deepEqual([verdict.state === "STALLED", verdict.severity], [false, "error"]);
+    assert.match(checkLag(apiLag(snapshot)).join(), /: worker keeps exiting at orders\/1, offset 1\./);
+    applyToLag(snapshot, new FindingPolicy([{ ignore: [{ rule: "lag-stalled", subject: id, reason: "Known." }] }]));
+    assert.deepEqual([checkLag(apiLag(snapshot)), listStates(), readRow()], [[], [], "Keeps exiting (info)"]);
   });
 
   it("names the record of a loop that is too quick for any sample to see its members", async () => {

@@ -2,8 +2,10 @@
 
 import assert from "node:assert/strict";
 import { servers } from "../../../dev/servers/shared";
+import { checkLag } from "../../../src/cli/verdicts";
 import { LagMonitor } from "../../../src/features/lag/monitor";
 import { findInGroups } from "../../../src/features/trouble/findings";
+import { apiLag } from "../../../src/observer/operations/lag";
 import { eventually } from "../../support/eventually";
 import { withSession } from "../../systems/kafka/opened";
 import { Tools } from "../../systems/kafka/tools";
@@ -46,6 +48,12 @@ describe("a silent group of a real Kafka", () => {
             ["SILENT", undefined, "info"],
             ["STOPPED", "malformed-crashed/0@1", "error"],
           ]);
+          assert.deepEqual(
+            checkLag(apiLag(snapshot))
+              .filter((line) => line.startsWith("malformed-"))
+              .sort(),
+            ["malformed-bad: The next record, malformed-bad/0@1, is malformed.", "malformed-crashed is STOPPED."],
+          );
         });
       });
     } finally {

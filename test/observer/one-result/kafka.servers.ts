@@ -29,7 +29,11 @@ describe("every reader of a Kafka group", () => {
 
   it("sees that it has stopped", async () => {
     await tools.commit("readers-stopped", "readers-orders", [1]);
-    await readers.assertGroup("readers-stopped", { verdict: "STOPPED", words: [/The group has no members; 2 /] });
+    await readers.assertGroup("readers-stopped", {
+      verdict: "STOPPED",
+      severity: "error",
+      words: [/The group has no members; 2 /],
+    });
   });
 
   it("does not call it OK on a misspelled topic, and has one name for its member", async () => {

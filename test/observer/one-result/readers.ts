@@ -14,11 +14,13 @@ import { NEVER } from "../../support/session";
 interface GroupAnswer {
   readonly verdict: string;
   readonly cause?: string;
+  /** It is absent if the group must pass a check. */
+  readonly severity?: "error" | "warning";
   /** The names of the members, and words of the cause. Every reader must have them. */
   readonly words: readonly RegExp[];
 }
 
-type AgentGroup = Pick<ApiGroupLag["verdict"], "cause"> & { readonly verdict: string };
+type AgentGroup = Pick<ApiGroupLag["verdict"], "cause" | "severity"> & { readonly verdict: string };
 
 export type Readers = Awaited<ReturnType<typeof openReaders>>;
 
@@ -28,14 +30,15 @@ export async function openReaders(url: string, connection: { readonly system: st
   const observer = createPlainObserver({ profiles, timeoutMs: 300_000 });
   const [api, mcp] = [createApi(observer, TEXT_ADDRESSES), await startMcp(profiles)];
   const [address, at] = [`cluster://shop/${connection.system}`, root("shop", connection.system)];
-  const print = async (command: string, ...flags: string[]) =>
-    (await runMain([command, url, ...flags, "--timeout", "5m"], { environment: process.env })).stdout;
+  const run = (command: string, ...flags: string[]) =>
+    runMain([command, url, ...flags, "--timeout", "5m"], { environment: process.env });
+  const print = async (command: string, ...flags: string[]) => (await run(command, ...flags)).stdout;
   const assertWords = (texts: Record<string, string>, words: readonly RegExp[]) => {
     for (const [reader, text] of Object.entries(texts))
       for (const word of words) assert.match(text.replace(/\s+/g, " "), word, `${reader} lacks ${word}:\n${text}`);
   };
 
-  async function assertGroup(id: string, { verdict, cause, words }: GroupAnswer): Promise<void> {
+  async function assertGroup(id: string, { verdict, cause, severity, words }: GroupAnswer): Promise<void> {
     const panel = await readGroupPage({ observer, at: () => at }, "", id);
     const find = ({ groups }: ApiLag) => groups.find(({ group }) => group === id) ?? assert.fail(id);
     const table = await print("lag", "--groups", id);
@@ -43,14 +46,19 @@ export async function openReaders(url: string, connection: { readonly system: st
     const ofApi = find(await api.lag(address, { groups: [id] }));
     const { lines } = await mcp.readAll("lag", { address, groups: [id] });
     const [agent] = pickLines<AgentGroup>(lines, "group");
+    const inSidebar = /\((error|warning)\)$/.exec(panel.row)?.[1];
+    assert.equal(panel.alerts.length, severity ? 1 : 0);
     const answers = {
-      panel: [panel.group.verdict.state, panel.group.cause?.id],
-      json: [json.verdict.state, json.verdict.cause?.id],
-      api: [ofApi.verdict.state, ofApi.verdict.cause?.id],
-      agent: [agent?.verdict, agent?.cause?.id],
+      panel: [panel.group.verdict.state, panel.group.cause?.id, inSidebar],
+      json: [json.verdict.state, json.verdict.cause?.id, json.verdict.severity],
+      api: [ofApi.verdict.state, ofApi.verdict.cause?.id, ofApi.verdict.severity],
+      agent: [agent?.verdict, agent?.cause?.id, agent?.severity],
     };
     for (const [reader, answer] of Object.entries(answers))
-      assert.deepEqual([reader, ...answer], [reader, verdict, cause]);
+      assert.deepEqual([reader, ...answer], [reader, verdict, cause, severity]);
+    const check = async (...flags: string[]) => (await run("lag", "--groups", id, "--check", ...flags)).code;
+    assert.equal(await check(), severity ? 4 : 0);
+    assert.equal(await check("--ignore", `lag-stalled:${id}`, "--ignore", `lag-stopped:${id}`), 0);
     assert.match(table, new RegExp(`^${id} +${verdict} `, "m"));
     assertWords(
       { panel: panel.details, table, json: JSON.stringify(json), api: JSON.stringify(ofApi), agent: lines.join("\n") },

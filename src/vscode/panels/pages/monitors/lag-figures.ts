@@ -15,7 +15,7 @@ import {
   type Verdict,
   type VerdictState,
 } from "../../../../features/lag/snapshot";
-import { LAG_RULES } from "../../../../features/rules/catalog";
+import { findLagLevel, LAG_RULES } from "../../../../features/rules/catalog";
 import type { Cell } from "../../../../webview/panel/protocol/table";
 import type { Tone } from "../../../../webview/shared/heading";
 import {
@@ -103,10 +103,8 @@ const MEASURING: StateWord = { word: text("Measuring"), tone: "muted" };
 export const stateWord = (verdict: Verdict): StateWord => (isMeasuring(verdict) ? MEASURING : VERDICT[verdict.state]);
 
 export function groupTone(group: GroupLag): Tone {
-  if (isCrashLoop(group) && group.level !== "off") return "error";
-  if (group.ownAction) return "muted";
-  if (group.malformed && group.verdict.state === "SILENT") return "warning";
-  const tone = chooseTone(group, VERDICT[group.verdict.state].tone);
+  if (group.ownAction && !isCrashLoop(group)) return "muted";
+  const tone = chooseTone({ level: findLagLevel(group) }, VERDICT[group.verdict.state].tone);
   return getLeadingNote(group) && !isTrouble(tone) ? "info" : tone;
 }
 
