@@ -175,7 +175,7 @@ export class ContentSearch {
       node: this.node,
       mask,
       isTextSearch: !mask && matchesName !== undefined,
-      textLength: wanted?.length,
+      sought: wanted,
     };
   }
 

@@ -57,7 +57,7 @@ export async function readFile(reading: Reading, first: DocumentPart, signal: Ab
   const encoding = ruledEncoding ?? detectWideEncoding(head);
   if (reading.isTextSearch && !binaryTable(head) && isText(chunk.bytes, encoding)) {
     const isPlainValue = written === undefined && first.next === undefined && isReadable(first.bytes);
-    const part = isPlainValue ? readValue(reading, first) : readText(chunk, reading.textLength, encoding);
+    const part = isPlainValue ? readValue(reading, first) : readText(chunk, reading.sought, encoding);
     return (table ?? detectTableFormat(head, name))?.id === "csv" ? withUnescapedQuotes(part) : part;
   }
   if (!table && !detectTableFormat(head, name)) return readValue(reading, first);

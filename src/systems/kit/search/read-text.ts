@@ -1,12 +1,13 @@
 import { isUtf8 } from "node:buffer";
 import { TextDecoder } from "node:util";
 import { withoutCutCharacter } from "../../../core/binary/utf8-character";
+import type { Gap } from "../../../core/contract/coverage";
 import type { DocumentPart } from "../../../core/contract/document";
 import type { SearchFilter } from "../../../core/contract/search";
 import { gap } from "../../../core/coverage";
 import { listIdEncodings, toBuffer } from "../../../core/names/stored-forms";
 import { text } from "../../../core/text";
-import { detectEncoding } from "../../../decoders/tables/text/encoding";
+import { guessEncoding } from "../../../decoders/tables/text/encoding";
 import { type Content, textPartContent } from "./items";
 import { PART_BYTES, type Part, type Reading } from "./reading";
 
@@ -19,9 +20,8 @@ const MAX_READ_BYTES = 8 * PART_BYTES;
 /** bytes from which an encoding is detected */
 const SAMPLE_BYTES = 64 * 1024;
 
-const UNKNOWN_ENCODING = gap(
-  text("Some text is not UTF-8, and its encoding was not recognized. Name it in a decode rule."),
-);
+const explainGuess = (encoding: string): Gap =>
+  gap(text("Some text is not Unicode, and was read as {0}. Name its encoding in a decode rule.", encoding));
 
 export interface Chunk {
   readonly bytes: Uint8Array;
@@ -63,39 +63,46 @@ async function readFileChunks(reading: Reading, offset: number, signal: AbortSig
 /**
  * Reads a text of any size. From the first chunk that is not UTF-8, it is read in the detected encoding too: one stray
  * byte must not hide the UTF-8 around it.
- * @param textLength the length of the searched text, which may span several parts
+ * @param sought the searched text, which may span several parts
  * @param encoding set if it is known from a rule or a byte order mark
  */
-export function readText(first: Chunk, textLength = 0, encoding?: string): Part {
-  const overlap = Math.max(MIN_OVERLAP, MAX_ESCAPE_LENGTH * textLength);
+export function readText(first: Chunk, sought = "", encoding?: string): Part {
+  const overlap = Math.max(MIN_OVERLAP, MAX_ESCAPE_LENGTH * sought.length);
   const streams = [new TextStream(encoding ?? "utf-8", overlap)];
   /** the last bytes of the previous chunk, if they may be the beginning of a character */
   let rest: Uint8Array = new Uint8Array();
-  const read = ({ bytes, at, next }: Chunk): Part => {
+  let guessed: string | undefined;
+  const read = (chunk: Chunk): Part => {
+    const { bytes, at, next } = chunk;
     const all = rest.length ? Buffer.concat([rest, bytes]) : bytes;
     const whole = next ? all.subarray(0, withoutCutCharacter(all)) : all;
-    const isOther = encoding === undefined && streams.length === 1 && !isUtf8(whole);
-    const detected = isOther ? detectLegacyEncoding(whole) : undefined;
-    if (detected) streams.unshift(new TextStream(detected, overlap, streams[0]?.tail));
+    const isValid = encoding === undefined && guessed === undefined;
+    if (isValid && !isUtf8(whole)) {
+      const readGuessed = async () => {
+        guessed = await guessLegacyEncoding(whole);
+        if (guessed !== "utf-8") streams.unshift(new TextStream(guessed, overlap, streams[0]?.tail));
+        // ASCII is the same in every guess.
+        return { ...read(chunk), gaps: /\P{ASCII}/u.test(sought) ? [explainGuess(guessed)] : [] };
+      };
+      return { contents: [], bytes: 0, at, next: readGuessed };
+    }
     rest = all.subarray(whole.length);
-    const isValid = encoding === undefined && streams.length === 1 && !isOther;
     return {
       contents: streams.map(
         (stream) => (isValid && stream.pushUtf8(toBuffer(whole))) || textPartContent(stream.push(whole)),
       ),
       bytes: bytes.length,
       at,
-      gaps: isOther && !detected ? [UNKNOWN_ENCODING] : [],
       next: next && (async (signal) => read(await next(signal))),
     };
   };
   return read(first);
 }
 
-function detectLegacyEncoding(bytes: Uint8Array): string | undefined {
-  const start = Math.max(0, bytes.findIndex((byte) => byte >= 0x80) - 1);
-  const encoding = detectEncoding(bytes.subarray(start, start + SAMPLE_BYTES));
-  return encoding.startsWith("utf-") ? undefined : encoding;
+function guessLegacyEncoding(bytes: Uint8Array): Promise<string> {
+  const firstOther = bytes.findIndex((byte) => byte >= 0x80);
+  const start = Math.max(0, firstOther - SAMPLE_BYTES / 2);
+  return guessEncoding(bytes.subarray(start, start + SAMPLE_BYTES));
 }
 
 class TextStream {

@@ -43,10 +43,10 @@ export function readValue(reading: Reading, first: DocumentPart): Part {
   if (next === undefined) return toPart(reading, first);
   const { decoder = UNDECODED } = reading.session;
   if (reading.isTextSearch && !language && isPlain(classifyValue(bytes, source, decoder, true)))
-    return readText(documentChunk(reading, first), reading.textLength);
+    return readText(documentChunk(reading, first), reading.sought);
   if (total > MAX_VALUE_BYTES) {
     if (!reading.isTextSearch) return readSeparately(reading, first, TOO_LARGE);
-    return { ...readText(documentChunk(reading, first), reading.textLength, "utf-8"), gaps: [gap(TOO_LARGE)] };
+    return { ...readText(documentChunk(reading, first), reading.sought, "utf-8"), gaps: [gap(TOO_LARGE)] };
   }
   if (reading.isTextSearch && language && !isCut(first)) return readSeparately(reading, first);
   // The first part is read again, so that queued values hold no memory.

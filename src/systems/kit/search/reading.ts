@@ -55,8 +55,8 @@ export interface Reading {
   readonly node: Pick<Node, "address" | "size" | "modified" | "tabular"> & Partial<Pick<Node, "expandable">>;
   /** true for a plain text search, which can match one part without the rest of the value */
   readonly isTextSearch: boolean;
-  /** The length of the text that such a search looks for. */
-  readonly textLength?: number;
+  /** The text that such a search looks for. */
+  readonly sought?: string;
   /** True: each row of a file is an item, as in a count. */
   readonly wantsRows?: boolean;
   readonly mask?: SearchMask;

@@ -239,9 +239,11 @@ describe("the coverage of a search through names and contents", () => {
       assert.deepEqual((await search(files, { text: "北京" }, { tabular })).names, ["across", "late"]);
     });
 
-    it("says so if it does not recognize the encoding", async () => {
-      const { why } = await search({ log: Buffer.from("cceef1eae2e0f30a", "hex") }, { text: "Москв" }, { tabular });
-      assert.match(why, /^1 file was skipped\. .*encoding/);
+    it("names a guessed encoding if a text beyond ASCII is not found in it", async () => {
+      const files = { log: Buffer.from("cceef1eae2e0f30a", "hex") };
+      assert.deepEqual((await search(files, { text: "Москв" }, { tabular })).names, ["log"]);
+      assert.match((await search(files, { text: "Plzeň" }, { tabular })).why, /read as windows-1251.*encoding/);
+      assert.equal((await search(files, { text: "Oslo" }, { tabular })).why, "");
     });
 
     it("finds a compressed line as it is written", async () => {
