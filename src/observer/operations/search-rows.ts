@@ -1,7 +1,7 @@
 import { addAbortListener } from "node:events";
 import { inspect } from "node:util";
 import type { ApiHit, ApiSearch } from "../../api";
-import { formatAddress, shownPath } from "../../core/address";
+import { type Address, formatAddress, shownPath } from "../../core/address";
 import { clip } from "../../core/bytes";
 import type { Gap } from "../../core/contract/coverage";
 import { coverageOf, gap, IN_PROGRESS, mergeGaps } from "../../core/coverage";
@@ -12,8 +12,8 @@ import { DecodeError } from "../../decoders/budget";
 import type { Table } from "../../decoders/table";
 import { MaskedSearch } from "../../features/masking/mask-search";
 import { hasWithheldPart, PARTLY_WITHHELD } from "../../features/masking/mask-value";
-import { explainAssumptions, listNumberGaps } from "../../tables/assumptions";
-import { findRows, type RowSteps } from "../../tables/find-rows";
+import { explainAssumptions, listEncodingGaps, listNumberGaps } from "../../tables/assumptions";
+import { findRows, type RowSteps, type RowsStep } from "../../tables/find-rows";
 import { findLateColumns } from "../../tables/late-columns";
 import { textFilter } from "../../tables/row-filter";
 import { compileRowQuery, type RowQuery } from "../../tables/row-query";
@@ -45,8 +45,27 @@ interface OpenSearch extends RowQuery {
 /** Each observer's unfinished search with its gaps so far, since the next page usually continues it. */
 const paused = new WeakMap<
   object,
-  { readonly key: string; readonly table: Table; readonly gaps: readonly Gap[]; open?: OpenSearch }
+  {
+    readonly key: string;
+    readonly table: Table;
+    readonly gaps: readonly Gap[];
+    readonly hasHits: boolean;
+    open?: OpenSearch;
+  }
 >();
+
+/** A cursor without its search is from another process, whose page has ended at its limit of hits. */
+const hadHits = (earlier: { readonly hasHits: boolean } | undefined, position: number): boolean =>
+  earlier?.hasHits ?? position > 0;
+
+const showPath = (address: Address): string =>
+  isLocalAddress(address) ? shortenPath(toLocalPath(address)) : shownPath(address.path);
+
+/** The next page reports the gaps of an unfinished batch again. */
+const listFinalGaps = ({ gaps, isConsumed, undecided }: RowsStep<unknown>): readonly Gap[] => [
+  ...(isConsumed ? gaps : []),
+  ...(undecided ? [gap(undecided.why, { count: undecided.rows, unit: "rows" })] : []),
+];
 
 function openSearch(table: Table, { cellPattern, conditions }: Query, from: number, limit: number): OpenSearch {
   const compiled = cellPattern ? { filter: textFilter(cellPattern) } : compileRowQuery(table, conditions);
@@ -114,22 +133,21 @@ export async function searchRows<Link>(
       if (mask && hasWithheldPart(named)) gaps = mergeGaps([...gaps, gap(PARTLY_WITHHELD)]);
     }
     ({ searched, total } = step);
-    const undecided = step.undecided ? [gap(step.undecided.why, { count: step.undecided.rows, unit: "rows" })] : [];
-    // The next page reports the gaps of an unfinished batch again.
-    gaps = mergeGaps([...gaps, ...(step.isConsumed ? step.gaps : []), ...undecided]);
+    gaps = mergeGaps([...gaps, ...listFinalGaps(step)]);
     report(table, searched);
     if (step.state === "done" || (step.state === "searching" && performance.now() < end)) continue;
     unfinished = [IN_PROGRESS, ...(step.isConsumed ? [] : step.gaps)];
     break;
   }
-  if (unfinished.length) paused.set(owner, { key: toKey(searched), table, gaps, open });
+  const hasHits = hits.length > 0 || hadHits(earlier, position);
+  if (unfinished.length) paused.set(owner, { key: toKey(searched), table, gaps, hasHits, open });
   else paused.delete(owner);
+  if (!hasHits && !unfinished.length) gaps = [...listEncodingGaps(table, conditions, open.filter.typed), ...gaps];
   const of = total === undefined ? {} : { of: total };
   const coverage = { ...coverageOf(searched, ...listNumberGaps(table, conditions), ...gaps, ...unfinished), ...of };
-  const what = isLocalAddress(address) ? shortenPath(toLocalPath(address)) : shownPath(address.path);
   const result = {
     hits,
-    searched: [{ what, from: 0, to: searched, ...of }],
+    searched: [{ what: showPath(address), from: 0, to: searched, ...of }],
     ...apiCoverage(screen?.screenCoverage(coverage) ?? coverage, render),
     ...(unfinished.length > 0 && { cursor: formatRowCursor(searched) }),
   };
