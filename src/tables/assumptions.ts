@@ -37,6 +37,31 @@ export function listNumberGaps(table: RemarkedTable, query: Query, others: reado
   return selectRemarks(remarks, listUsedColumns(table, query, others), undefined).map((why) => gap(why));
 }
 
+/**
+ * The gap of a query that has matched nothing, if it has letters that a wrong guess of the encoding would hide.
+ * @param typed Further texts and conditions, as of the editor's filter.
+ */
+export function listEncodingGaps(
+  table: RemarkedTable,
+  { text: sought = "", expression = "", where = [] }: SearchQuery,
+  typed: readonly string[] = [],
+): readonly Gap[] {
+  const encodings = table.listRemarks?.().flatMap(({ assumedEncoding }) => assumedEncoding ?? []) ?? [];
+  if (encodings.length === 0) return [];
+  // A column's name was typed as it is shown, so it is no reason for doubt.
+  const names = listColumnNames(table).filter(isBeyondAscii);
+  const conditions = [expression, ...typed].map((input) => names.reduce((rest, name) => rest.replace(name, ""), input));
+  const values = where.map((one) => String("equals" in one ? one.equals : one.contains));
+  if (![sought, ...conditions, ...values].some(isBeyondAscii)) return [];
+  const why = text(
+    "Nothing matches in the assumed encoding {0}. If the text has another one, rows may be missing.",
+    encodings.join(", "),
+  );
+  return [gap(why)];
+}
+
+const isBeyondAscii = (written: string): boolean => /\P{ASCII}/u.test(written);
+
 function listUsedColumns(
   table: RemarkedTable,
   { by = [], measure, ...conditions }: Query,

@@ -31,6 +31,8 @@ export interface RowFilter {
   readonly paths: readonly ColumnPath[];
   /** The fields of a condition, for `explainAssumptions`. */
   readonly used?: readonly UsedColumn[];
+  /** What the user has typed, for `listEncodingGaps`. */
+  readonly typed?: readonly string[];
   /** The same fields as they are compiled, for `shareMetKinds`. */
   readonly fields?: readonly Field[];
   /** Text in lower case that every match contains. It is set if the filter searches all columns. */
@@ -76,7 +78,7 @@ export function rowFilter(
   const { kind, hint } = meaning ? { kind: meaning, hint: undefined } : classifyRowInput(input, table);
   if (kind === "text") return textFilter(input, hint);
   const names = listColumnNames(table);
-  return conditionFilter(
+  const filter = conditionFilter(
     table,
     (resolve) => parse(input, resolve),
     (path) => {
@@ -86,6 +88,7 @@ export function rowFilter(
       throw new Failure({ code: "invalid", what: explainUnknownColumn(path, input, names) });
     },
   );
+  return { ...filter, typed: [input] };
 }
 
 export function textFilter(input: string, hint?: Text): RowFilter {
@@ -93,7 +96,15 @@ export function textFilter(input: string, hint?: Text): RowFilter {
   if (/^\**$/.test(input.trim())) return { ...ALL_ROWS, hint };
   const fixed = findFixedText(input);
   const test = (row: Row) => row.some((value) => matches(formatValue(value)));
-  return { kind: "text", hint, paths: [], text: fixed, filterBatch: compileBatchText(fixed, matches), test };
+  return {
+    kind: "text",
+    hint,
+    typed: [input],
+    paths: [],
+    text: fixed,
+    filterBatch: compileBatchText(fixed, matches),
+    test,
+  };
 }
 
 /** Compiles a condition whose fields are columns. It tests the items of `toCellsItem`. */
@@ -219,6 +230,7 @@ export function bothFilters(filter: RowFilter, condition: RowFilter): RowFilter 
   return {
     ...filter,
     text: filter.text ?? condition.text,
+    typed: [...(filter.typed ?? []), ...(condition.typed ?? [])],
     inspect: condition.inspect,
     explain: filter.explain ?? condition.explain,
     needsRows: filter.needsRows || condition.needsRows,

@@ -314,3 +314,46 @@ describe("a measure of times", () => {
     assert.match(await summarize(`${file}1,7`, { measure: "at" }), /^5 7 .*\b4 values that are not numbers/);
   });
 });
+
+describe("a file that is not Unicode", () => {
+  // The bytes are those of iconv.
+  const CZECH = Buffer.from("id,name,city\n1,Jan Novak,Plze\xf2\n2,Eva Horak,Brno\n", "latin1");
+  const FILES = [
+    ["windows-1250", CZECH, "Plzeň"],
+    ["windows-1254", "id,name,city\n1,Ay\xfee Y\xfdlmaz,\xddstanbul\n2,Can Do\xf0an,Mu\xf0la\n", "Muğla"],
+    ["euc-kr", "id,city\n1,\xbc\xad\xbf\xef\n2,\xba\xce\xbb\xea\n", "서울"],
+    ["gb18030", "id,city\n1,\xb1\xb1\xbe\xa9\n2,\xc9\xcf\xba\xa3", "上海"],
+    ["shift_jis", "id,city\n1,\x93\x8c\x8b\x9e\n2,\x82\xb3\x82\xa2\x82\xbd\x82\xdc\n", "東京"],
+    ["big5", "id,city\n1,\xa5\x78\xa5\x5f\n2,\xb0\xaa\xb6\xaf\n", "高雄"],
+    ["euc-jp", "id,city\n1,\xc5\xec\xb5\xfe\n2,\xa4\xb5\xa4\xa4\xa4\xbf\xa4\xde\n", "東京"],
+    ["windows-874", "id,city\n1,\xa1\xc3\xd8\xa7\xe0\xb7\xbe\n2,\xe0\xaa\xd5\xc2\xa7\xe3\xcb\xc1\xe8\n", "กรุงเทพ"],
+  ] as const;
+
+  for (const [encoding, content, city] of FILES)
+    it(`is read as ${encoding}, which the result names`, async () => {
+      const bytes = typeof content === "string" ? Buffer.from(content, "latin1") : content;
+      const { total, hint, warning } = await count({ "a.csv": bytes }, { expression: `city = "${city}"` });
+      assert.deepEqual([total, warning], [1, ""]);
+      assert.match(hint, new RegExp(`^The text is not Unicode, so the encoding ${encoding} was.*csv\\(encoding=`));
+    });
+
+  it("is partial if letters beyond ASCII match nothing, unless the encoding was chosen", async () => {
+    const files = { "a.csv": "id,name,city\n0,Ada Lee,Oslo\n", "b.csv": CZECH };
+    for (const query of [
+      { expression: "city = Plzeò" },
+      { text: "Plzeò" },
+      { where: [{ field: "city", equals: "ò" }] },
+    ]) {
+      assert.match((await count(files, query)).warning, /^Nothing matches in the assumed encoding windows-1250/);
+      assert.equal(await summarize(files, { ...query, as: "csv(encoding=windows-1250)" }), "0");
+    }
+    assert.equal((await count(files, { expression: "city = Praha" })).warning, "");
+  });
+
+  it("stays UTF-8 if only a cell is damaged", async () => {
+    const bytes = Buffer.concat([Buffer.from(`id,city\n${"1,Köln\n".repeat(9)}`), Buffer.from("2,\xe9\n", "latin1")]);
+    const { total, warning } = await count({ "a.csv": bytes }, { expression: "city = Köln" });
+    assert.equal(total, 9);
+    assert.match(warning, /not valid UTF-8/);
+  });
+});

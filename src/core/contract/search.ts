@@ -412,6 +412,8 @@ export interface TableRemark {
   readonly isGap?: boolean;
   /** The name of a column, if the remark is about its time zone, and so matters only where that column is used. */
   readonly timesIn?: string;
+  /** The encoding, if the remark says that it is a guess. */
+  readonly assumedEncoding?: string;
 }
 
 /** The compiled conditions of a search. `compileFilter` in src/features/search makes it; a source only calls it. */

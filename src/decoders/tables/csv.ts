@@ -12,6 +12,7 @@ import { endOfRecord, splitRecord } from "./text/csv-records";
 import { CsvRemarks } from "./text/csv-remarks";
 import { isScannable, scanCsv } from "./text/csv-scan";
 import { confirmLayout } from "./text/csv-sibling";
+import { listEncodingRemarks } from "./text/encoding";
 import { HIVE_DELIMITER, hiveValue } from "./text/hive-cells";
 import { openText } from "./text/text-file";
 import { createBlankTest, TextRows, withoutBreak } from "./text/text-rows";
@@ -71,7 +72,7 @@ export async function openCsv(
     },
     textOptions: { ...options, detected: layout.detected },
     decimal: layout.numbers.decimal,
-    listRemarks: () => remarks.list(columns),
+    listRemarks: () => [...listEncodingRemarks("csv", options, file.encoding), ...remarks.list(columns)],
     facts: [],
     rows: async (first, limit, stop, only) => {
       const { rows, end, coverage } = await records.rows(first + skip, limit, stop, only);

@@ -6,6 +6,7 @@ import { isNotJson, NOT_JSON } from "../../core/values/not-json";
 import { DecodeError, LimitError } from "../budget";
 import { type ByteSource, type Row, rowPage, type Table, type TextOptions } from "../table";
 import { parseNonFiniteJson } from "../values/json";
+import { listEncodingRemarks } from "./text/encoding";
 import { JsonColumns } from "./text/json-columns";
 import { jsonRecords } from "./text/json-records";
 import { scanJsonLines } from "./text/json-scan";
@@ -50,7 +51,10 @@ export async function openJsonLines(
       return records.total;
     },
     textOptions: { encoding: options.encoding, detected: { encoding: file.encoding } },
-    listRemarks: () => odd.listRemarks(),
+    listRemarks: () => [
+      ...listEncodingRemarks("jsonl", { encoding: options.encoding }, file.encoding),
+      ...odd.listRemarks(),
+    ],
     facts: [],
     rows: async (...asked) => {
       const page = await records.rows(...asked);

@@ -8,7 +8,7 @@ import { formatValue } from "../../core/values/format-value";
 import { DecodeError } from "../../decoders/budget";
 import { type Row, rowPage, type Table } from "../../decoders/table";
 import { NUMBER } from "../../decoders/tables/text/cell-types";
-import { listNumberGaps } from "../../tables/assumptions";
+import { listEncodingGaps, listNumberGaps } from "../../tables/assumptions";
 import { readAllMatches } from "../../tables/find-rows";
 import { narrowTable } from "../../tables/partition-filter";
 import type { RowFilter } from "../../tables/row-filter";
@@ -76,6 +76,7 @@ export async function exportTable(
     }
     const sorted = sort ? [{ name: table.columns[column]?.name ?? "", asNumber: "" }] : [];
     report(listNumberGaps(table, {}, [...(filter.used ?? []), ...sorted]));
+    if (lines.rows === 0) report(listEncodingGaps(table, {}, filter.typed));
   }
   await writeWhole(path, formatAll, () => lines.lacksColumns, signal);
   const problem = coverageWarning(coverageOf(lines.rows, ...gaps));

@@ -5,7 +5,7 @@ import { type Text, text } from "../../core/text";
 import type { Table } from "../../decoders/table";
 import type { Counter } from "../../features/count/counter";
 import { joinHints } from "../../features/search/remarks";
-import { explainAssumptions, listNumberGaps } from "../assumptions";
+import { explainAssumptions, listEncodingGaps, listNumberGaps } from "../assumptions";
 import { listColumnNames, locateCounted } from "../column-names";
 import { findLateColumns } from "../late-columns";
 import { joinPartitionFilters, narrowTable } from "../partition-filter";
@@ -85,7 +85,8 @@ export async function countRows(
     await explainTotalRow(table, counter, coverage.read, signal),
   ]);
   if (hint) onHint?.(hint);
-  const gaps = mergeGaps([...listNumberGaps(table, query, filter.used), ...coverage.gaps]);
+  const unmatched = counter.groups.size === 0 ? listEncodingGaps(table, query, filter.typed) : [];
+  const gaps = mergeGaps([...listNumberGaps(table, query, filter.used), ...unmatched, ...coverage.gaps]);
   return { ...coverage, gaps, ...(table.isNarrowed && { isNarrowed: true }) };
 }
 

@@ -2,7 +2,7 @@ import { TimeSlice } from "../../core/deadline";
 import { plural, type Text, text } from "../../core/text";
 import type { Table } from "../../decoders/table";
 import { joinHints } from "../../features/search/remarks";
-import { explainAssumptions, listNumberGaps } from "../../tables/assumptions";
+import { explainAssumptions, listEncodingGaps, listNumberGaps } from "../../tables/assumptions";
 import { findRows } from "../../tables/find-rows";
 import { narrowTable } from "../../tables/partition-filter";
 import type { RowFilter } from "../../tables/row-filter";
@@ -35,6 +35,8 @@ const toNarrowed = ({ total: _, rows, ...progress }: SearchProgress): SearchProg
 /** The search of a table editor, which the user can continue. */
 export class RowSearch {
   private undecided: { readonly rows: number; readonly why: Text } | undefined;
+  /** False once the search has ended without a match. */
+  private hasMatch: boolean | undefined;
   /** how many sorted rows were found so far, and the last of them */
   private sorted: { readonly rows: number; readonly last?: Ranked } = { rows: 0 };
 
@@ -58,10 +60,11 @@ export class RowSearch {
     const sorted = sort ? [{ name: table.columns[sort.column]?.name ?? "", asNumber: "" }] : [];
     const used = [...(filter.used ?? []), ...sorted];
     const listRemarks = () =>
-      table.listRemarks?.().filter(({ numbersIn, timesIn }) => (numbersIn ?? timesIn) !== undefined) ?? [];
+      table.listRemarks?.().filter((one) => (one.numbersIn ?? one.timesIn ?? one.assumedEncoding) !== undefined) ?? [];
     return joinHints([
       filter.hint && text("Searched as text. {0}", filter.hint),
       filter.explain?.(),
+      ...(this.hasMatch !== false ? [] : listEncodingGaps(table, {}, filter.typed)).map(({ why }) => why),
       ...listNumberGaps(table, {}, used).map(({ why }) => why),
       explainAssumptions({ columns: table.columns, decimal: table.decimal, listRemarks }, {}, used),
     ]);
@@ -96,6 +99,7 @@ export class RowSearch {
         if (signal.aborted) return;
         const { rows, searched, state, total, matched, undecided } = step;
         reached = searched;
+        if (rows.length > 0 || state === "done") this.hasMatch ||= rows.length > 0;
         if (undecided) this.undecided = { ...undecided, rows: (this.undecided?.rows ?? 0) + undecided.rows };
         if (step.last) this.sorted = { rows: kept + rows.length, last: step.last };
         this.gaps.addSearched(step.gaps, step.isConsumed);

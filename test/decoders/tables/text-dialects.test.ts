@@ -115,7 +115,7 @@ describe("text tables", () => {
       assert.deepEqual((await read(Buffer.from(`\ufeff1,${prefix}${faces}\n`, "utf16le"))).rows, [
         ["1", prefix + faces],
       ]);
-    const { rows } = await read(latin1(`1,${"\xb9\xe3".repeat(500)}\n`.repeat(900)));
+    const { rows } = await read(latin1(`1,${"\xb9\xe3".repeat(500)}\n`.repeat(900)), "gb18030 > csv");
     assert.deepEqual(rows, Array(900).fill(["1", "广".repeat(500)]));
   });
 

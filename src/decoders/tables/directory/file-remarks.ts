@@ -6,9 +6,9 @@ import type { Table } from "../../table";
 /** The most files whose odd rows are kept. A result names fewer, and says that there are more. */
 const MAX_FILES = 20;
 
-/** Whether a remark applies to all files, as an assumption about a column's numbers or times does. */
-const isShared = ({ numbersIn, timesIn, isGap }: TableRemark): boolean =>
-  (numbersIn ?? timesIn) !== undefined && !isGap;
+/** Whether a remark applies to all files, as an assumption about the encoding or a column's numbers or times does. */
+const isShared = ({ numbersIn, timesIn, assumedEncoding, isGap }: TableRemark): boolean =>
+  (numbersIn ?? timesIn ?? assumedEncoding) !== undefined && !isGap;
 
 /** The remarks on a file, each with its path unless it is shared. */
 export const listFileRemarks = (table: Table, path: string): readonly TableRemark[] =>
@@ -20,13 +20,15 @@ export const listFileRemarks = (table: Table, path: string): readonly TableRemar
 export class FileRemarks {
   private readonly byPath = new Map<string, readonly TableRemark[]>();
   private readonly byColumn = new Map<string, TableRemark>();
+  private readonly byEncoding = new Map<string, TableRemark>();
   /** The gaps, by column and path. */
   private readonly misread = new Map<string, Map<string, TableRemark>>();
 
   collect(table: Table, path: string): void {
     const own: TableRemark[] = [];
     for (const remark of listFileRemarks(table, path)) {
-      if (remark.timesIn !== undefined) this.byColumn.set(remark.timesIn, remark);
+      if (remark.assumedEncoding !== undefined) this.byEncoding.set(remark.assumedEncoding, remark);
+      else if (remark.timesIn !== undefined) this.byColumn.set(remark.timesIn, remark);
       else if (remark.numbersIn === undefined) own.push(remark);
       else if (!remark.isGap) this.byColumn.set(remark.numbersIn, remark);
       else {
@@ -39,6 +41,6 @@ export class FileRemarks {
 
   list(): readonly TableRemark[] {
     const misread = [...this.misread.values()].flatMap((files) => [...files.values()]);
-    return [...misread, ...this.byColumn.values(), ...[...this.byPath.values()].flat()];
+    return [...this.byEncoding.values(), ...misread, ...this.byColumn.values(), ...[...this.byPath.values()].flat()];
   }
 }

@@ -3,7 +3,7 @@ import { advise, type Text, text } from "../../../core/text";
 import { cachedSource } from "../../cached-source";
 import type { ByteSource, TextOptions } from "../../table";
 import { Window } from "../blocks";
-import { detectEncoding } from "./encoding";
+import { findUnicodeEncoding, guessEncoding } from "./encoding";
 import { transcodedSource } from "./transcoded-source";
 
 /** The sample grows until it has a few lines. */
@@ -35,8 +35,7 @@ export const asBuffer = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer,
 export async function openText(source: ByteSource, options: TextOptions, signal: AbortSignal): Promise<TextFile> {
   const cached = cachedSource(source, CACHE_BYTES);
   const raw = new Window(cached);
-  const encoding =
-    options.encoding ?? detectEncoding(await raw.read(0, SAMPLE_BYTES, signal), options.detected?.encoding);
+  const encoding = options.encoding ?? (await chooseEncoding(await raw.read(0, SAMPLE_BYTES, signal), options));
   const transcoded = encoding === "utf-8" ? undefined : transcodedSource(cached, encoding);
   const window = transcoded ? new Window(transcoded) : raw;
   // A pass over a file that exceeds the cache would only copy its bytes, and displace the pages that are shown.
@@ -49,6 +48,12 @@ export async function openText(source: ByteSource, options: TextOptions, signal:
     const begin = BYTE_ORDER_MARK.equals(sample.subarray(0, BYTE_ORDER_MARK.length)) ? BYTE_ORDER_MARK.length : 0;
     return { window, source: passed, encoding, sample, isWhole, begin };
   }
+}
+
+/** The files of a directory share a guess, so that one value is not read in two ways. */
+async function chooseEncoding(sample: Uint8Array, { detected }: TextOptions): Promise<string> {
+  const shared = detected?.encoding?.startsWith("utf-") ? undefined : detected?.encoding;
+  return findUnicodeEncoding(sample, sample.length === SAMPLE_BYTES) ?? shared ?? guessEncoding(sample);
 }
 
 const hasLines = (sample: Buffer, lines: number): boolean =>
