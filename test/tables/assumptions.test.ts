@@ -350,6 +350,12 @@ describe("a file that is not Unicode", () => {
     assert.equal((await count(files, { expression: "city = Praha" })).warning, "");
   });
 
+  it("is partial although a count without fields always has a group", async () => {
+    const counter = new Counter({ by: [] }, { expression: "city = Plzeò" });
+    counter.groups.add([], 0);
+    assert.equal((await countRows(await open({ "a.csv": CZECH }), counter, NEVER)).gaps.length, 1);
+  });
+
   it("stays UTF-8 if only a cell is damaged", async () => {
     const bytes = Buffer.concat([Buffer.from(`id,city\n${"1,Köln\n".repeat(9)}`), Buffer.from("2,\xe9\n", "latin1")]);
     const { total, warning } = await count({ "a.csv": bytes }, { expression: "city = Köln" });

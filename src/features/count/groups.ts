@@ -84,6 +84,11 @@ export class Groups {
     return this.table.size;
   }
 
+  /** True if no item was added, although there may be a group. */
+  get isEmpty(): boolean {
+    return this.total === 0;
+  }
+
   /** True once an item was left out for lack of room, so that the count can no longer be complete. */
   get isOverLimit(): boolean {
     return this.skipped.full > 0;
