@@ -10,9 +10,11 @@ import type { Contender } from "./cell";
 
 export const execute = promisify(execFile);
 
+export const CLI = join(REPOSITORY, "dist", "cli.js");
+
 /** The production build of the command line. A partial result fails the cell, by its exit code. */
 export function toCli(args: readonly string[], parse: Contender["parse"]): Contender {
-  return { command: process.execPath, args: [join(REPOSITORY, "dist", "cli.js"), ...args], parse };
+  return { command: process.execPath, args: [CLI, ...args], parse };
 }
 
 /** Bundles the `floor.ts` of a system's folder. */

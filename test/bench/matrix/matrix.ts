@@ -28,7 +28,12 @@ const FAMILIES: readonly Family[] = [
 
 const SMOKE_SCALE = 0.002;
 const ROUNDS = 3;
-const OPTIONS = { scale: { type: "string" }, rounds: { type: "string" }, save: { type: "boolean" } } as const;
+const OPTIONS = {
+  scale: { type: "string" },
+  rounds: { type: "string" },
+  save: { type: "boolean" },
+  against: { type: "string" },
+} as const;
 
 /** `hash.count` selects every cell whose name has both words. */
 export const selects = (selector: string, name: string): boolean =>
@@ -42,6 +47,7 @@ function describeCell(name: string, { cpuRatio, sides }: CellFigures): string {
 /**
  * Crosses the operations with the kinds of data, each against a peer with the same result.
  * `--scale=0.1` changes the number of items, and `--rounds=1` that of rounds. `--save` updates figures.csv.
+ * `--against=FOLDER` also runs the command line of another checkout.
  */
 export async function run(
   { smoke, parts }: BenchOptions,
@@ -74,7 +80,7 @@ export async function run(
     for (const family of families) {
       for (const [name, provide] of Object.entries(family)) {
         if (parts && !parts.some((part) => selects(part, name))) continue;
-        cells[name] = await race(await provide(), rounds).catch((cause: Error) => {
+        cells[name] = await race(await provide(), rounds, values.against?.toString()).catch((cause: Error) => {
           throw new Error(`${name}: ${cause.message}`, { cause });
         });
         console.error(describeCell(name, cells[name]));

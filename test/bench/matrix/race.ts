@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { inspect, isDeepStrictEqual } from "node:util";
 import { alternate, type Medians, type Side } from "../rounds";
 import type { Cell, Contender } from "./cell";
-import { execute, findPython, once } from "./contenders";
+import { CLI, execute, findPython, once } from "./contenders";
 
 export interface CellFigures {
   /** our CPU time divided by that of the best peer */
@@ -31,8 +31,17 @@ function describeDifference(ours: unknown, theirs: unknown): string {
   return `${ours.length} and ${theirs.length} rows, with ${inspect(ours[at])} and ${inspect(theirs[at])}`;
 }
 
-/** Runs the sides in turn, each as a new process. Rejects unless their first results are equal and not empty. */
-export async function race({ ours, peers, floor }: Cell, rounds: number): Promise<CellFigures> {
+/** Our side with the command line of another checkout. It is absent if the cell does not run the command line. */
+function toEarlier(ours: Contender, checkout: string | undefined): { earlier?: Contender } {
+  if (checkout === undefined || !ours.args.includes(CLI)) return {};
+  return { earlier: { ...ours, args: ours.args.map((one) => (one === CLI ? join(checkout, "dist", "cli.js") : one)) } };
+}
+
+/**
+ * Runs the sides in turn, each as a new process. Rejects unless their first results are equal and not empty.
+ * @param against a checkout with a production build, which runs as the side `earlier`
+ */
+export async function race({ ours, peers, floor }: Cell, rounds: number, against?: string): Promise<CellFigures> {
   let ourResult: unknown;
   const checked = new Set<string>();
   const toSide =
@@ -49,7 +58,10 @@ export async function race({ ours, peers, floor }: Cell, rounds: number): Promis
       throw new Error(`Our result differs from that of ${name}: ${describeDifference(ourResult, result)}`);
     };
   const others = Object.fromEntries(
-    Object.entries({ ...peers, ...(floor && { floor }) }).map(([name, peer]) => [name, toSide(name, peer)]),
+    Object.entries({ ...peers, ...(floor && { floor }), ...toEarlier(ours, against) }).map(([name, peer]) => [
+      name,
+      toSide(name, peer),
+    ]),
   );
   const sides = await alternate<string>({ ours: toSide("ours", ours), ...others }, { rounds, warmUp: 0 });
   const ratios = Object.keys(peers).map((peer) => ({ peer, cpuRatio: sides[peer]?.cpuRatio ?? Number.NaN }));
