@@ -12,7 +12,6 @@ export interface Fetched {
   readonly highWatermark: bigint;
   /** The first offset of the oldest open transaction, or else the high watermark. */
   readonly lastStableOffset: bigint;
-  readonly logStart: bigint;
   /** The aborted transactions that overlap `records`. The broker reports them only with isolation 1. */
   readonly aborted: readonly AbortedTransaction[];
   /** The record batches as the log stores them. The last one may be truncated. */
@@ -166,7 +165,6 @@ function readFetched(found: Fields): FetchResult {
   return {
     highWatermark: found.bigint("highWatermark"),
     lastStableOffset: found.bigint("lastStableOffset"),
-    logStart: found.bigint("logStartOffset", -1n),
     aborted: found.list("abortedTransactions").map((transaction) => ({
       producerId: transaction.bigint("producerId"),
       firstOffset: transaction.bigint("firstOffset"),

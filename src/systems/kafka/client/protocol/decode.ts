@@ -284,12 +284,6 @@ export class ByteReader {
     return this.fail("a number is too long");
   }
 
-  /** Reads a signed number of up to 32 bits in zigzag encoding. */
-  varint(): number {
-    const value = this.unsignedVarint();
-    return (value >>> 1) ^ -(value & 1);
-  }
-
   /** Reads a signed number of up to 64 bits in zigzag encoding. */
   varlong(): bigint {
     let value = 0n;
