@@ -1,8 +1,8 @@
 import { getOrCreate } from "../../core/collections/group-by";
 import { ANY_KIND, AT, ENTRY, HASH_FACTOR, MAX_CELLS, MAX_PLAN_BYTES, ROOT } from "./layout";
 
-/** Names that make a path read their object in another way: as a reference or as Protobuf's `Any`. */
-const SPECIAL_NAMES = ["$reference", "@type"];
+/** Names that make a path read their object in another way: as a reference, as Protobuf's `Any`, or as a list of .NET. */
+const SPECIAL_NAMES = ["$reference", "$ref", "@type", "$values"];
 const MAX_PATH_LENGTH = 16;
 
 /** A member of a JSON object that a scan looks for, or the record itself. */

@@ -7,6 +7,8 @@ import { count, plural, size, type Text, text } from "../../core/text";
 import type { Decoded } from "../../core/values/decoded";
 import { decodedLine } from "../../core/values/decoded-json";
 import { type DecimalMark, toPlainNumber } from "../../core/values/number-format";
+import { readList } from "../search/members";
+import { readObjectContent } from "../search/wrapped-objects";
 import { openWrappers, readUnknownObject } from "../search/wrappers";
 import { Amount, parseAmount } from "./amount";
 import { GroupKey, readKey, TAG } from "./group-key";
@@ -336,5 +338,6 @@ export class Groups {
 function listMeasured(value: Decoded): readonly Decoded[] {
   if (typeof value !== "object") return [value];
   const content = openWrappers(value);
-  return Array.isArray(content) && !readUnknownObject(value) ? content : [value];
+  const items = readUnknownObject(value) ? undefined : readList(value);
+  return items ?? [(content instanceof Map && readObjectContent(content)) || value];
 }

@@ -2,12 +2,13 @@ import type { Operator, ValueType } from "../../core/expression/grammar";
 import type { TimeZone } from "../../core/input/time";
 import type { Decoded } from "../../core/values/decoded";
 import { allOf, anyValue, type Condition, not, type Outline, type Truth } from "./condition";
-import { compileEquality, listReadings, type Operand, type ValueFinder } from "./equality";
+import { compileEquality, type ValueFinder } from "./equality";
 import { type Field, isWholeKey } from "./fields";
-import { findInValue } from "./find-in-value";
+import { findInField } from "./find-in-value";
 import { compileTextForms } from "./forms/text-forms";
 import { withoutTag } from "./members";
 import { type AcceptsOrder, compileOrdering } from "./ordering";
+import { listSpelledTexts, type Operand } from "./readings";
 import { typeOf, unwrap } from "./unwrap";
 import { type FindWords, findUnescaped } from "./words";
 import { openWrapper } from "./wrappers";
@@ -34,12 +35,13 @@ const EVERYWHERE = { from: 0, to: 0, below: true, above: true };
 const BY_TYPE: Outline = { comparison: { kind: "type" }, passesList: true };
 const ALWAYS: Outline = { ...BY_TYPE, number: EVERYWHERE, time: EVERYWHERE };
 
-/** The comparison `!=`: the field exists, and none of its values is equal. */
-const differs: Comparison = (field, operand, zone) =>
-  allOf([not(equals(field, operand, zone)), anyValue(field, () => true, undefined, ALWAYS)]);
+const hasValue = (field: Field): Condition => anyValue(field, (value) => value !== null, undefined, ALWAYS);
+
+/** The comparison `!=`: the field has a value, and none of its values is equal. As in SQL, a null differs from nothing. */
+const differs: Comparison = (field, operand, zone) => allOf([not(equals(field, operand, zone)), hasValue(field)]);
 
 const contains: Comparison = (field, operand) => {
-  const readings = listReadings(operand).map((reading) => reading.toLowerCase());
+  const readings = listSpelledTexts(operand).map((reading) => reading.toLowerCase());
   const findAny = (wanted: readonly string[]): FindWords => {
     const findPlain: FindWords = (content) => wanted.find((reading) => content.toLowerCase().includes(reading));
     return (content) => findPlain(content) ?? (content.includes("\\") ? findUnescaped(content, findPlain) : undefined);
@@ -47,8 +49,8 @@ const contains: Comparison = (field, operand) => {
   const find = findAny(readings);
   const forms = compileTextForms(operand.text, false, (wanted) => findAny([wanted.toLowerCase()]));
   const next = readings.length === 1 ? forms.next : undefined;
-  const findIn = (value: Decoded) => findInValue(value, find, forms);
-  const outline: Outline = { comparison: { kind: "contains", texts: listReadings(operand), matchCase: false } };
+  const findIn = (value: Decoded) => findInField(value, find, forms);
+  const outline: Outline = { comparison: { kind: "contains", texts: listSpelledTexts(operand), matchCase: false } };
   return toCondition({ field, findIn, findInName: forms.inName, next, outline, findsInside: true });
 };
 
@@ -81,7 +83,7 @@ const typeOfContent = (value: Decoded) => typeOf(openWrapper(value) ?? openWrapp
 /** The condition `field is number`. As in a count, a missing field is null. */
 export const hasType = (field: Field, type: ValueType): Condition =>
   type === "null"
-    ? not(anyValue(field, (value) => value !== null, undefined, ALWAYS))
+    ? not(hasValue(field))
     : anyValue({ ...field, testedType: type }, (value) => typeOfContent(value) === type, undefined, {
         ...BY_TYPE,
         passesList: false,

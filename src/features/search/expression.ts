@@ -87,7 +87,8 @@ class ConditionBuilder implements ExpressionBuilder<Token, Condition> {
     const resolved = this.resolve(name.text);
     if (/[<>]/.test(sign)) return compare(toComparedField(resolved, operand.text, true, true), operand, this.zone);
     const byValue = sign !== "contains" && operand.is === "word" && equalsByValue(operand.text);
-    return compare(toComparedField(resolved, operand.text, byValue), operand, this.zone);
+    const readsNull = sign === "!=" || undefined;
+    return compare(toComparedField(resolved, operand.text, byValue, readsNull), operand, this.zone);
   }
 
   testName(name: Token): Condition {

@@ -12,7 +12,7 @@ import { type Decoded, Tagged } from "../../core/values/decoded";
 import { isNotJsonRow } from "../../core/values/not-json";
 import { isTextRow } from "../../core/values/number-format";
 import { readAs } from "../../core/wording/advice";
-import { listItems, listMembers, listWrappedItems, readList, readPhpList } from "./members";
+import { listItems, listMembers, listWrappedItems, readIndexed, readList } from "./members";
 import { unwrap } from "./unwrap";
 import { looseText, writtenValue } from "./words";
 import { openWrapper, readPickledState } from "./wrappers";
@@ -84,8 +84,8 @@ export interface MetKinds {
   hasComparable: boolean;
   /** The first of another kind. */
   example?: Decoded;
-  /** The first object of an unknown class. It may stand for anything, whatever the other values are. */
-  unknown?: Decoded;
+  /** The first that may hide a match, whatever the other values are. */
+  skipped?: Decoded;
 }
 
 /** A path such as `value.items.sku`, which reads its values from a record. A list stands for its items. */
@@ -128,7 +128,7 @@ export interface Field {
    */
   readonly zoneGuess?: { note(value: Decoded | undefined): void; explain(): Text | undefined };
   /**
-   * A hint if a comparison has met only values of another kind than its operand. A shortcut that decides a value
+   * A hint with a value that a comparison has skipped, or of another kind if it has met only those. A shortcut that decides a value
    * without the test calls `noteComparable`.
    */
   readonly uncompared?: { met: MetKinds; noteComparable(): void; explain(): Text | undefined };
@@ -258,7 +258,7 @@ const wholeField = (role: "key" | "value"): Field => ({
 
 /** Whether a text may be a list in JSON, or from PHP's `serialize`. */
 const resemblesList = (written: string): boolean =>
-  written.startsWith("[") ? written.trimEnd().endsWith("]") : /^a:\d+:\{i:0;/.test(written);
+  written.startsWith("[") ? written.trimEnd().endsWith("]") : /^a:\d+:\{i:/.test(written);
 
 function innerField(role: "key" | "value", path: readonly string[]): Field {
   const steps = buildSteps(path);
@@ -360,18 +360,21 @@ const hasField = (item: Decoded, name: string): boolean => item instanceof Map &
 
 const hasOnly = (item: Decoded, name: string): boolean => item instanceof Map && item.size === 1 && item.has(name);
 
-const toPair = (value: Decoded, key: number): Decoded =>
+const toPair = (value: Decoded, key: Decoded): Decoded =>
   new Map<Decoded, Decoded>().set("key", key).set("value", value);
 
 /**
- * Whether a value stands for an object that was serialized earlier: as PHP writes its second occurrence, or as the
+ * Whether a value stands for an object that was serialized earlier: as PHP or .NET writes its second occurrence, or as the
  * document of a collection ends a cycle.
  */
 function isReference(value: Decoded): boolean {
   if (value instanceof Tagged) return value.tag === "reference";
   if (!(value instanceof Map) || value.size !== 1) return false;
-  return value.has("$reference") || value.get("$omitted") === "contains itself";
+  return value.has("$reference") || isDotNetReference(value.get("$ref")) || value.get("$omitted") === "contains itself";
 }
+
+/** JSON Schema has `$ref` too, but with a path. */
+const isDotNetReference = (id: Decoded | undefined): boolean => typeof id === "string" && /^\d+$/.test(id);
 
 /** The values at a path, level by level. */
 class PathWalk implements FieldValues {
@@ -411,7 +414,7 @@ class PathWalk implements FieldValues {
     const step = this.steps[at] as Step;
     const value = this.openPhpList(stored, at);
     const name = step.names[0];
-    if (isReference(value) && name !== "$reference") this.unread ??= REFERENCE;
+    if (isReference(value) && name !== "$reference" && name !== "$ref") this.unread ??= REFERENCE;
     else if (this.isBinaryMember(value) && name !== "base64") this.unread ??= BINARY;
     else if (value instanceof Map) this.descendMap(value, step, at);
     else if (Array.isArray(value)) this.descendList(value, step, at);
@@ -422,14 +425,16 @@ class PathWalk implements FieldValues {
 
   /** The items of a list from PHP. Any other value is returned as it is. */
   private openPhpList(stored: Decoded, at: number): Decoded {
-    const list = readPhpList(stored);
-    if (!list) return stored;
+    const map = readIndexed(stored);
+    if (!map) return stored;
+    const index = this.steps[at]?.index;
+    // An index is a key, so the holes of a list count.
+    const entries = index === undefined ? [...map] : map.has(index) ? [[index, map.get(index) ?? null] as const] : [];
     // A path may also follow the pairs that a document shows: `items.value.sku`, `items[0].key`.
-    const hasIndex = this.steps[at]?.index !== undefined;
-    const name = this.steps[hasIndex ? at + 1 : at]?.names[0];
-    if (name !== "key" && name !== "value") return list;
-    for (const item of list) if (hasField(item, name)) return list;
-    return list.map(toPair);
+    const name = this.steps[index === undefined ? at : at + 1]?.names[0] ?? "";
+    const isPair = (name === "key" || name === "value") && !entries.some(([, item]) => hasField(item, name));
+    const items = entries.map(([key, item]) => (isPair ? toPair(item, key) : item));
+    return index === undefined ? items : new Map(items.map((item) => [index, item]));
   }
 
   private isBinaryMember(value: Decoded): boolean {
@@ -450,6 +455,7 @@ class PathWalk implements FieldValues {
     let next = at;
     for (const name of names) this.visit(map.get(name), ++next);
     if (index !== undefined) this.visit(map.get(index), at + 1);
+    if (names[0] !== "$values") this.visit(openWrapper(map), at);
     // ProtoJSON writes the fields of an `Any` beside its type.
     if (at > 0 && names[0] !== "value" && names[0] !== "@type" && map.has("@type")) this.visit(map.get("value"), at);
   }

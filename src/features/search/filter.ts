@@ -16,10 +16,10 @@ import { equalsByValue, toComparedField } from "./compared-field";
 import { toCondition } from "./comparison";
 import { allOf, type Condition } from "./condition";
 import { toConstraint } from "./constraint";
-import { compileEquality, type Operand, type ValueFinder } from "./equality";
+import { compileEquality, type ValueFinder } from "./equality";
 import { parseExpression } from "./expression";
 import { type Field, isWholeKey, parseField, undecoded, undecodedHeader } from "./fields";
-import { findInValue } from "./find-in-value";
+import { findInField, findInValue } from "./find-in-value";
 import { readPrintedString } from "./forms/printed-string";
 import { compilePrintedFinder, DECODED_BYTES } from "./forms/printed-value";
 import { readShellCall } from "./forms/shell-calls";
@@ -29,6 +29,7 @@ import { isInLayout, withoutLayout } from "./members";
 import { trackMixedNumbers } from "./mixed-numbers";
 import { readTested } from "./partial-values";
 import { excludesPartition } from "./partitions";
+import type { Operand } from "./readings";
 import { trackRemarks } from "./remarks";
 import { trackShadowedFields } from "./shadowed-fields";
 import { AROUND, excerpt, type FindWords, looseText, wordsFinder } from "./words";
@@ -306,7 +307,7 @@ function compileFieldCondition(
   const { find, forms } = compileFinders(wanted, matchCase);
   return {
     field: toComparedField(resolve(condition.field), wanted),
-    findIn: (value) => findInValue(value, find, forms),
+    findIn: (value) => findInField(value, find, forms),
     findInName: forms.inName,
     next: forms.next,
     outline: { comparison: { kind: "contains", texts: [wanted], matchCase } },

@@ -30,6 +30,10 @@ export function findInValue(value: Decoded, find: FindWords, forms: TextForms): 
   return forms.inText(line) ?? (/"\$omitted":(?! "contains itself")/.test(line) ? OMITTED : undefined);
 }
 
+/** Like `findInValue`, for `contains`. A null is shown as a word, but contains nothing. */
+export const findInField = (value: Decoded, find: FindWords, forms: TextForms): MatchResult =>
+  value === null ? undefined : findInValue(value, find, forms);
+
 /** Bytes without control characters may be text from a program that does not write UTF-8. */
 function findInLegacyText(bytes: Uint8Array, find: FindWords): string | undefined {
   if (utf8(bytes) !== undefined || bytes.some((byte) => byte < 0x09 || (byte > 0x0d && byte < 0x20))) return undefined;

@@ -1,5 +1,5 @@
 import { type Decoded, Tagged } from "../../core/values/decoded";
-import { openWrappers } from "./wrappers";
+import { openWrappers, readPairs } from "./wrappers";
 
 /**
  * The content of each item of a collection's document: the member of a sorted set without its score, and the fields
@@ -55,15 +55,18 @@ export function readList(value: Decoded): readonly Decoded[] | undefined {
 }
 
 /**
- * The items of a map with the keys 0, 1, 2 and so on, which is how PHP stores a list. A generated document has such a
- * map as pairs of `key` and `value`.
+ * The values of a map whose keys are integers, which is how PHP stores a list. `array_filter` and `array_unique` leave
+ * holes among them.
  */
 export function readPhpList(value: Decoded): readonly Decoded[] | undefined {
-  if (value instanceof Map)
-    return value.has(0) && [...value.keys()].every((key, at) => key === at) ? [...value.values()] : undefined;
-  if (!Array.isArray(value) || value.length === 0 || !value.every(isPairAt)) return undefined;
-  return value.map((pair) => pair.get("value"));
+  const map = readIndexed(value);
+  return map && [...map.values()];
 }
 
-const isPairAt = (item: Decoded, at: number): boolean =>
-  item instanceof Map && item.size === 2 && item.get("key") === at && item.has("value");
+/** A map whose keys are all integers. A generated document has it as pairs. */
+export function readIndexed(value: Decoded): ReadonlyMap<Decoded, Decoded> | undefined {
+  const map = Array.isArray(value) ? readPairs(value) : value;
+  if (!(map instanceof Map) || map.size === 0) return undefined;
+  for (const key of map.keys()) if (!Number.isInteger(key)) return undefined;
+  return map;
+}

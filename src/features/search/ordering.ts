@@ -10,19 +10,24 @@ import { listOrderedCandidates } from "./candidates";
 import { completeTime, type TimeOperand, timeIn, timeOperand } from "./compare-times";
 import { compareCodePoints, compileTypedOrder, mayHaveDeclaredOrder, type TypedOrder } from "./compare-typed";
 import { anyValue, type Condition, type Outline, type Truth } from "./condition";
-import { incomparableWith, type Operand, outlineOrder, respellScore } from "./equality";
+import { outlineOrder } from "./equality";
 import type { Field } from "./fields";
 import { parsePrintedOperand } from "./forms/printed-value";
+import { respellScore } from "./forms/redis-score";
+import { readPhpList } from "./members";
+import { incomparableWith, type Operand } from "./readings";
 import { UncomparedValues } from "./uncompared";
 import { typeOf, unwrap } from "./unwrap";
 import { writtenValue } from "./words";
-import { readUnknownObject } from "./wrappers";
+import { readObjectContent } from "./wrapped-objects";
 
 /** Whether the operator holds for an order, which is negative if the value comes before the operand. */
 export type AcceptsOrder = (order: number) => boolean;
 
 /** A number in a notation that is not read, such as `1,50` or `($5)`. */
 const OTHER_NUMBER = /^(?:[\p{Sc}+−-]*\p{Nd}|[\p{Sc}+−(-]+\s?\p{Nd}\P{L}*$)/u;
+/** What people and programs write where a value is missing. */
+const MISSING = /^\s*(?:|n\/?a|#n\/a|nan|null|none|nil|undefined|\\N|[-–—?])\s*$/i;
 
 export function compileOrdering(compared: Field, operand: Operand, zone: TimeZone, accepts: AcceptsOrder): Condition {
   const uncompared = new UncomparedValues(compared, operand.text);
@@ -113,28 +118,36 @@ class OrderTest {
 
   test(wrapped: Decoded): Truth {
     const value = unwrap(wrapped);
-    if (value === null) return false;
+    // PHP writes an empty list as an empty map.
+    if (value === null || (value instanceof Map && value.size === 0)) return false;
     const truth = this.compare(wrapped, value);
-    if ((this.uncompared.isWatching || typeof value === "object") && value !== "")
+    if (typeof truth === "object") this.uncompared.noteSkipped(wrapped);
+    else if ((this.uncompared.isWatching || typeof value === "object") && value !== "")
       this.uncompared.note(wrapped, value, truth !== undefined);
     return truth ?? false;
   }
 
-  /** Undefined if the value has no order beside the bound, as an object or a word beside a number. */
+  /** Undefined if the value has no order beside the bound, and hides no match either. The items of a list follow it. */
   private compare(wrapped: Decoded, value: Decoded): Truth | undefined {
     const byType = this.testTyped(wrapped) ?? this.testDouble(value) ?? this.testPair(value);
     if (byType !== undefined) return byType;
-    // An object of an unknown class may be a time, so it is reported as skipped.
-    const isDate = this.bound.time !== undefined && this.bound.number === undefined;
-    if (value instanceof Map) return isDate && readUnknownObject(wrapped) ? this.incomparable : undefined;
-    if (Array.isArray(value)) return undefined;
-    const actual = writtenValue(value);
+    if (typeof value === "object" && (Array.isArray(value) || readPhpList(value))) return undefined;
+    const actual = value instanceof Map ? readObjectContent(value) : writtenValue(value);
+    if (actual === undefined) return this.skipOtherKind();
     return (
       this.testDigits(actual) ??
       this.testTime(actual) ??
       this.testDuration(actual) ??
       this.testText(wrapped, value, actual)
     );
+  }
+
+  /**
+   * An object or a word may stand for a number or a time in a way that we do not know. A whole key or value, such as a
+   * session among counters, is often of another kind without that.
+   */
+  private skipOtherKind(): Undecided | undefined {
+    return this.field.isWhole ? undefined : this.incomparable;
   }
 
   /** Compares in the order that an item declares for the field. */
@@ -189,9 +202,9 @@ class OrderTest {
   private testText(wrapped: Decoded, value: Decoded, actual: string): Truth | undefined {
     const { bound, incomparable } = this;
     if (typeOf(value) === "number" || value instanceof Uint8Array || readTime(actual)) return incomparable;
-    // A word does not come before or after a number.
-    if (bound.number !== undefined) return OTHER_NUMBER.test(actual) ? incomparable : undefined;
-    if (bound.time || bound.duration) return actual !== "" && incomparable;
+    if (bound.number !== undefined)
+      return OTHER_NUMBER.test(actual) ? incomparable : MISSING.test(actual) ? undefined : this.skipOtherKind();
+    if (bound.time || bound.duration) return !MISSING.test(actual) && incomparable;
     // `9am` is meant as a time of day, in a notation that is not read.
     if (/^\d/.test(bound.text) && readDuration(actual)) return incomparable;
     if (typeOf(wrapped) === "number") return incomparable;

@@ -3,14 +3,15 @@ import { type Text, text } from "../../core/text";
 import type { Decoded } from "../../core/values/decoded";
 import { decodedLine } from "../../core/values/decoded-json";
 import type { Field, MetKinds } from "./fields";
+import { readPhpList } from "./members";
 import { readUnknownObject } from "./wrappers";
 
 /** Max characters of the value in the hint. */
 const MAX_EXAMPLE_LENGTH = 80;
 
 /**
- * Notices that a comparison has met no value of its operand's kind. Its answer then says nothing about what the writer
- * meant: Debezium's `"BOI="` is neither above nor below 10, but it stands for 12.50.
+ * Keeps an example of the values that a comparison could not decide, whose number is in the result's gaps. It also notices
+ * that no value was of the operand's kind: Debezium's `"BOI="` is not 12.50, but it stands for that.
  */
 export class UncomparedValues {
   /** What the comparison has met. Its copies share it. */
@@ -33,13 +34,23 @@ export class UncomparedValues {
    * @param value Its content. A list is passed over, since its items follow.
    */
   note(wrapped: Decoded, value: Decoded, isComparable: boolean): void {
-    if (Array.isArray(value)) {
-      this.list = value;
+    const list = Array.isArray(value) ? value : readPhpList(value);
+    if (list) {
+      this.list = list;
       // The arguments of a call are compared one by one, as 3 and 4 of `Fraction(3, 4)`.
-      if (value.length > 1 && readUnknownObject(wrapped)) this.met.unknown ??= wrapped;
+      if (list.length > 1 && readUnknownObject(wrapped)) this.noteSkipped(wrapped);
     } else if (isComparable) this.noteComparable();
-    else if (readUnknownObject(wrapped)) this.met.unknown ??= wrapped;
-    else this.met.example ??= this.list?.[0] === wrapped ? [...this.list] : wrapped;
+    else if (readUnknownObject(wrapped)) this.noteSkipped(wrapped);
+    else this.met.example ??= this.withList(wrapped);
+  }
+
+  /** Notes a value that may hide a match. */
+  noteSkipped(wrapped: Decoded): void {
+    this.met.skipped ??= this.withList(wrapped);
+  }
+
+  private withList(item: Decoded): Decoded {
+    return this.list?.[0] === item ? [...this.list] : item;
   }
 
   noteComparable(): void {
@@ -49,7 +60,7 @@ export class UncomparedValues {
   /** Shortcuts skip values without a test, so the sentence does not claim that all values are like the example. */
   explain(): Text | undefined {
     const { field } = this;
-    const example = this.met.unknown ?? (this.isWatching ? this.met.example : undefined);
+    const example = this.met.skipped ?? (this.isWatching ? this.met.example : undefined);
     if (example === undefined) return undefined;
     return text(
       "“{0}” has values that cannot be compared with “{1}”, such as {2}.",

@@ -47,7 +47,7 @@ export function openPandasTimestamp([amount, , zone, unit]: readonly Decoded[]):
 }
 
 /** A LocalDate or LocalDateTime as Jackson writes it by default: `[2026, 3, 4, 10, 30]`. It drops zeros after the minute. */
-export function openJacksonTime(parts: readonly Decoded[]): Decoded | undefined {
+export function openJacksonTime(parts: readonly Decoded[]): string | undefined {
   if (parts.length < 3 || !parts.every(isInteger)) return undefined;
   const [year, month, day, hour, minute = "00", second = "00"] = parts.map((part) => `${part}`.padStart(2, "0"));
   const date = `${year?.padStart(4, "0")}-${month}-${day}`;

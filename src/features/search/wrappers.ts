@@ -1,4 +1,4 @@
-// What the classes of Java and Python, and Jackson's type information, stand for. Documents and the API show them as
+// What the classes of Java, Python and PHP, and the type information of Jackson and .NET, stand for. Documents and the API show them as
 // they are stored, while conditions and measures take their content.
 import { type Decoded, Tagged } from "../../core/values/decoded";
 import { openJacksonTime, openPandasTimedelta, openPandasTimestamp, openTimeDelta } from "./wrapped-times";
@@ -50,6 +50,23 @@ const JAVA_CLASSES: readonly (readonly [RegExp, OpenObject])[] = [
   [/\.EnumSet\$SerializationProxy$/, field("elements")],
 ];
 
+/** The collections of PHP. Those of its standard library write their flags first, and then their items. */
+const PHP_CLASSES: readonly (readonly [RegExp, OpenObject])[] = [
+  [/^(?:ArrayObject|ArrayIterator|Spl(?:DoublyLinkedList|Queue|Stack))$/, (fields) => fields.get(1)],
+  [/^Illuminate\\(?:Support|Database\\Eloquent)\\Collection$/, field("items")],
+  [/^Doctrine\\Common\\Collections\\ArrayCollection$/, field("elements")],
+];
+
+/** PHP writes the case of an enum after its class: `App\Status:Paid`. */
+const openPhpEnum = (written: Decoded | undefined): string | undefined =>
+  typeof written === "string" ? /^[^\s:]+:([^\s:]+)$/.exec(written)?.[1] : undefined;
+
+/** The items of a list that .NET has written with its ID or type: `{ "$id": "2", "$values": […] }`. */
+function openDotNetList(fields: Fields): Decoded | undefined {
+  const items = fields.size <= 3 ? fields.get("$values") : undefined;
+  return Array.isArray(items) ? items : undefined;
+}
+
 const PYTHON_CALLS = new Map<string, OpenCall>([
   ["datetime.timedelta", openTimeDelta],
   ["pandas._libs.tslibs.timedeltas._timedelta_unpickle", openPandasTimedelta],
@@ -77,11 +94,28 @@ function openTypedArray([name, content]: readonly Decoded[]): Decoded | undefine
 /** What a wrapper stands for, which may be another wrapper. Undefined for any other value. */
 export function openWrapper(value: Decoded): Decoded | undefined {
   if (Array.isArray(value)) return value.length === 2 ? openTypedArray(value) : undefined;
+  // A generated document has a tag around text as a field.
+  if (value instanceof Map)
+    return value.size === 1 && value.has("$enum") ? openPhpEnum(value.get("$enum")) : openDotNetList(value);
   if (!(value instanceof Tagged)) return undefined;
   const { tag, value: content } = value;
-  if (Array.isArray(content)) return PYTHON_CALLS.get(tag)?.(content);
-  if (!(content instanceof Map) || !tag.startsWith("java.")) return undefined;
-  return JAVA_CLASSES.find(([pattern]) => pattern.test(tag))?.[1](content);
+  if (typeof content === "string") return tag === "enum" ? openPhpEnum(content) : undefined;
+  if (Array.isArray(content)) return PYTHON_CALLS.get(tag)?.(content) ?? openPhpObject(tag, readPairs(content));
+  if (!(content instanceof Map)) return undefined;
+  return tag.startsWith("java.") ? openObject(JAVA_CLASSES, tag, content) : openPhpObject(tag, content);
+}
+
+const openObject = (classes: typeof JAVA_CLASSES, name: string, fields: Fields): Decoded | undefined =>
+  classes.find(([pattern]) => pattern.test(name))?.[1](fields);
+
+const openPhpObject = (name: string, fields: Fields | undefined) => fields && openObject(PHP_CLASSES, name, fields);
+
+/** The map that a generated document has as pairs of `key` and `value`, since its keys are no text. */
+export function readPairs(list: readonly Decoded[]): Fields | undefined {
+  const isPair = (item: Decoded): item is Map<Decoded, Decoded> =>
+    item instanceof Map && item.size === 2 && item.has("key") && item.has("value");
+  if (!list.length || !list.every(isPair)) return undefined;
+  return new Map(list.map((pair) => [pair.get("key") ?? null, pair.get("value") ?? null]));
 }
 
 /**

@@ -30,7 +30,7 @@ const [MAX_OPENED_FILES, FILES_AT_ONCE] = [500, 16];
 const COMPARED_ROWS = 100;
 
 /**
- * Finds the files that lack the field of a leaf such as `city != Oslo`, which a null meets and a missing field does
+ * Finds the files that lack the field of a leaf such as `city = null`, which a null meets and a missing field does
  * not. Spark names the files without any value, and their footers tell the rest.
  * @returns For each leaf with such files, the condition that a row is in another one.
  */

@@ -127,7 +127,7 @@ function compareWords(text: SparkExpression, { test, outline }: CellTest): Verdi
     if (candidates.texts === "any") return choose([[matches(text, String.raw`\d`), IN_DOUBT]], NEVER);
     return possibly(or(...candidates.spellings.map(({ pattern }) => matches(text, `(?i)${pattern}`))));
   }
-  // A word does not come before or after a number, but `1,50` or `($5)` may be meant as one.
+  // A word is skipped beside a number, unless it stands for a missing value. `1,50` or `($5)` may be meant as one.
   if (number && !time)
     return choose(
       [[matches(text, String.raw`^[\s\p{Z}\p{Sc}+−(.-]*(\p{Nd}|Infinity)`), IN_DOUBT]],

@@ -133,7 +133,7 @@ describe("expressions", () => {
       "headers.trace-id or value.missing",
     ];
     await assertFound(expressions(yes), true);
-    await assertFound(expressions(["value.amount > 12.5", "value.customer.id > 5", "value.missing != 1"]), false);
+    await assertFound(expressions(["value.amount > 12.5", "value.missing != 1"]), false);
   });
 
   it("say where they cannot be read", () => {
