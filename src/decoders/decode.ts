@@ -13,12 +13,13 @@ import { detectHadoopCodec } from "./compression/hadoop-codec";
 import { decompressAvailable } from "./compression/truncated";
 import { byContent, type Search, toDecodingProblem } from "./detect";
 import { valueFormat } from "./formats";
-import { byLocation } from "./frameworks/by-location";
+import { byFrame, byLocation } from "./frameworks/by-location";
 import { byCacheClient } from "./frameworks/cache-clients";
-import { isWindowedLong } from "./frameworks/kafka-streams";
+import { changeFrame, isWindowedLong } from "./frameworks/kafka-streams";
 import { findScalar } from "./frameworks/memcached-flags";
 import { addKombuBody } from "./frameworks/packed-fields";
 import { springHeader } from "./frameworks/spring";
+import { addMessengerBody } from "./frameworks/symfony";
 import { type Chain, compileRules, type DecodeRules, hasRule, isSchemaFormat, parseChain } from "./rule";
 import { SchemaDecoder } from "./schemas/schema-decoder";
 import type { SchemaFiles } from "./schemas/schema-file";
@@ -119,6 +120,9 @@ class Decoder implements ValueDecoder {
       const found = await this.attempt("registry", unresolved, signal, () =>
         this.schemas.byFrame({ bytes, source, signal, budget: shared }),
       );
+      // The byte that a schema leaves over may be the flag of Kafka Streams.
+      const framed = found?.problems?.length && !shared ? await this.byChangeFrame(bytes, source, signal) : undefined;
+      if (framed) return withProblems(framed, problems);
       if (found) return withProblems({ chosen: "registry", ...found }, problems);
     }
     const { unpacksUnknown } = this.options;
@@ -127,8 +131,11 @@ class Decoder implements ValueDecoder {
     const decodePart = shared
       ? undefined
       : (part: Uint8Array, budget: Budget) => this.unasked(part, source, signal, [], budget);
-    if (decodePart && source.isCached && mayBeKombuMessage(bytes)) {
-      const value = await addKombuBody(content.value, (part) => decodePart(part, this.budget()));
+    if (decodePart && source.isCached) {
+      const decodeBody = (part: Uint8Array) => decodePart(part, this.budget());
+      const value = await (mayBeKombuMessage(bytes)
+        ? addKombuBody(content.value, decodeBody)
+        : addMessengerBody(content, decodeBody));
       if (value) return withProblems({ format: content.format, value, chosen: "content", isExtended: true }, problems);
     }
     // Unlike a zero byte and a number, a header proves that there is a schema.
@@ -136,13 +143,29 @@ class Decoder implements ValueDecoder {
     const isPlaced = hasSchema || findScalar(bytes, source.flags ?? 0) !== undefined;
     const placed = isPlaced ? undefined : await byLocation(bytes, source, content, { ...search, decodePart });
     signal.throwIfAborted();
-    const remaining = unresolved.filter((problem) => !placed || this.mayHaveSchema(bytes, source, problem));
+    // The version of igbinary is also the start of a schema's ID.
+    const isExplained = placed || (!hasSchema && content.format[0] === "igbinary");
+    const remaining = unresolved.filter((problem) => !isExplained || this.mayHaveSchema(bytes, source, problem));
     const { guess, ...found } = placed ?? content;
     return withProblems({ ...found, chosen: guess ? "guess" : "content" }, [
       ...problems,
       ...remaining,
       ...search.problems,
     ]);
+  }
+
+  /** An update of a regrouped table, if its parts fit their schemas exactly. */
+  private async byChangeFrame(
+    bytes: Uint8Array,
+    source: ValueSource,
+    signal: AbortSignal,
+  ): Promise<Decoding | undefined> {
+    const problems: DecodingProblem[] = [];
+    const decodePart = (part: Uint8Array, budget: Budget) => this.unasked(part, source, signal, [], budget);
+    const found = await byFrame([changeFrame], bytes, source, { budget: this.budget, signal, problems, decodePart });
+    return found && !problems.length
+      ? { format: found.format, value: found.value, schema: found.schema, chosen: "guess" }
+      : undefined;
   }
 
   /**

@@ -18,6 +18,13 @@ export function snappyBlock(bytes: Uint8Array, budget: Budget): Uint8Array {
   return output.take();
 }
 
+/** One block of S2, which adds to Snappy a copy that repeats the last distance. */
+export function s2Block(bytes: Uint8Array, budget: Budget): Uint8Array {
+  const output = new Output(budget, Math.min(Number(new Reader(bytes).varint()), bytes.length * MAX_RATIO));
+  addElements(bytes, output, 0, "s2");
+  return output.take();
+}
+
 /** What the beginning of a raw block stands for. */
 export const cutSnappyBlock = (bytes: Uint8Array, budget: Budget): Uint8Array =>
   cutOutput(budget, (output) => addElements(bytes, output));
@@ -98,12 +105,15 @@ function uncompressLargeBlock(block: Uint8Array, size: number): Uint8Array | und
   }
 }
 
+const S2_REPEAT_BASES = [8, 260, 65_540];
+
 /** Does what WebAssembly does not: gives the beginning of a truncated block, and the position of an invalid byte. */
-export function addElements(block: Uint8Array, output: Output, offset = 0): void {
+export function addElements(block: Uint8Array, output: Output, offset = 0, dialect: "snappy" | "s2" = "snappy"): void {
   const reader = new Reader(block);
   const start = output.length;
   const end = start + Number(reader.varint());
   let at = reader.at;
+  let distance = 0;
   while (at < block.length) {
     const begin = at;
     const tag = block[at++] ?? 0;
@@ -123,10 +133,17 @@ export function addElements(block: Uint8Array, output: Output, offset = 0): void
       at += length;
       continue;
     }
-    if (Number.isNaN(number)) throw endsEarly(offset + block.length);
-    const distance = kind === 1 ? ((tag >> 5) << 8) | number : number;
-    if (!output.repeat(distance, kind === 1 ? ((tag >> 2) & 7) + 4 : (tag >> 2) + 1, start))
-      throw doesNotFit(offset + begin);
+    let length = kind === 1 ? ((tag >> 2) & 7) + 4 : (tag >> 2) + 1;
+    const written = kind === 1 ? ((tag >> 5) << 8) | number : number;
+    if (written !== 0 || kind !== 1 || dialect === "snappy") distance = written;
+    else if (length > 8) {
+      // The lengths 9 to 11 of a repeat stand for a longer one in the next 1 to 3 bytes.
+      const size = length - 8;
+      length = S2_REPEAT_BASES[size - 1] ?? 0;
+      for (let byte = 0; byte < size; byte++) length += (block[at++] ?? Number.NaN) * (1 << (8 * byte));
+    }
+    if (Number.isNaN(number + length)) throw endsEarly(offset + block.length);
+    if (!output.repeat(distance, length, start)) throw doesNotFit(offset + begin);
   }
   if (output.length !== end) throw endsEarly(offset + block.length);
 }

@@ -47,7 +47,7 @@ export async function byLocation(
 ): Promise<Content | undefined> {
   const isUnknown = content.format[0] === "bytes";
   if (!isUnknown && !content.guess && !mayBeKryoNumber(bytes, source)) return undefined;
-  const found = (await byFrame(bytes, source, search)) ?? (await byKryo(bytes, source, search));
+  const found = (await byFrame(framesAt(source), bytes, source, search)) ?? (await byKryo(bytes, source, search));
   if (found || !isRecordPart(source)) return found;
   return guessScalar(bytes, source.role) ?? (isUnknown && source.role === "key" ? guessId(bytes) : undefined);
 }
@@ -59,11 +59,17 @@ async function byKryo(bytes: Uint8Array, source: ValueSource, search: Search): P
   return value === undefined ? undefined : { format: ["kryo"], value, guess: evidence === "id" };
 }
 
-async function byFrame(bytes: Uint8Array, source: ValueSource, search: LocationSearch): Promise<Content | undefined> {
+/** Reads the first of some frames that fits. */
+export async function byFrame(
+  frames: readonly ReadFrame[],
+  bytes: Uint8Array,
+  source: ValueSource,
+  search: LocationSearch,
+): Promise<Content | undefined> {
   const { decodePart, problems } = search;
   if (!decodePart) return undefined;
   const budget = search.budget();
-  for (const read of framesAt(source)) {
+  for (const read of frames) {
     const found = await attempt("frame", search, () => {
       const frame = read(new Reader(bytes, budget), source);
       return frame && decodeFrame(frame, (part) => decodePart(part, budget), problems);

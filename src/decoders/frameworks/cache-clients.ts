@@ -9,8 +9,10 @@ import { hasZlibHeader, inflate, inflateRaw, unbrotli } from "../compression/zli
 import { attempt, byContent, type Content, decodeFormat, type Search, toDecodingProblem } from "../detect";
 import { Reader } from "../reader";
 import { looksLikeIgbinary, looksLikeMarshal } from "../values/signatures";
+import { byGoCache } from "./go-cache";
 import { isBase64Gzip } from "./location";
 import { findPhpCodec, findScalar, isFlaggedCompressed, mayBeTextPickle } from "./memcached-flags";
+import { withoutExpiry } from "./symfony";
 
 /** What a client of Redis or Memcached puts around the output of its serializer. */
 interface Wrapper {
@@ -47,11 +49,13 @@ export async function byCacheClient(bytes: Uint8Array, search: Search, flags = 0
   const marked = await unwrap([phpMemcached, phpRedisLz4, railsEntry, symfonyTags, magento, base64Gzip]);
   if (marked) return marked;
   const content = await byContent(bytes, search);
-  if (content.format[0] !== "bytes" && !content.guess) return byInnerValue(content, search, flags, depth);
+  if (content.format[0] !== "bytes" && !content.guess)
+    return byInnerValue(withoutExpiry(content), search, flags, depth);
   // Too short for `byContent`, to which it may be a number.
   const format = looksLikeIgbinary(bytes) ? "igbinary" : looksLikeMarshal(bytes) ? "marshal" : undefined;
   const found =
     (format && (await decodeFormat(format, bytes, search))) ||
+    (await byGoCache(bytes, search)) ||
     // A short Snappy block can also be valid LZF, which has no length to check.
     (await unwrap([rawSnappy, phpRedisLzf, symfonyDeflate, rawBrotli]));
   if (!found && !content.guess && isFlaggedCompressed(flags) && !search.problems.length)
@@ -63,7 +67,7 @@ export async function byCacheClient(bytes: Uint8Array, search: Search, flags = 0
 async function byInnerValue(content: Content, search: Search, flags: number, depth: number): Promise<Content> {
   const { format, value } = content;
   const last = format.at(-1);
-  const mayNest = last === "marshal" || last === "igbinary" || (last === "text" && flags !== 0);
+  const mayNest = last === "marshal" || last === "igbinary" || last === "php" || (last === "text" && flags !== 0);
   const bytes = mayNest && typeof value === "string" ? encodeUtf8(value) : value;
   if (!mayNest || !(bytes instanceof Uint8Array) || depth >= MAX_DEPTH) return content;
   if (last === "text") {

@@ -2,7 +2,7 @@
 import type { Decoding, ValueSource } from "../../core/contract/decoding";
 import { DECODED_MEMBER, type Decoded, NAMELESS_FORMATS } from "../../core/values/decoded";
 
-type DecodePart = (bytes: Uint8Array) => Promise<Decoding>;
+export type DecodePart = (bytes: Uint8Array) => Promise<Decoding>;
 
 /**
  * Decodes Base64 content, but only if its format is certain. Neither a reader nor a mask could tell a guess from stored

@@ -1,7 +1,7 @@
 import { type Decoded, exactInteger, Tagged } from "../../core/values/decoded";
 import type { Budget } from "../budget";
 import { Reader } from "../reader";
-import { isArrayKey, propertyName } from "./php";
+import { className, isArrayKey, propertyName } from "./php";
 
 /** The type bytes. Where a type has three, for a length or index of 8, 16 and 32 bits, this is the first. */
 const NULL = 0x00;
@@ -90,11 +90,11 @@ class Parser {
     return found;
   }
 
-  private object(name: string | Uint8Array): Decoded {
+  private object(written: string | Uint8Array): Decoded {
+    const name = className(written);
     const { reader } = this;
     const { at } = reader;
     const type = reader.uint8();
-    if (typeof name !== "string") throw reader.error(at);
     if (isSized(type, SERIALIZED)) return this.share(new Tagged(name, reader.text(this.size(type - SERIALIZED))));
     if (type === ENUM_CASE) {
       const member = reader.budget.nest(this.read);

@@ -126,6 +126,23 @@ describe("a guess by place", () => {
     assert.match(await show(vector("app-group-repartition/value"), VALUE), /^bytes/);
   });
 
+  it("reads the flag of a regrouped table behind Avro, unless the schema needs that byte", async () => {
+    const source = { ...VALUE, name: "app-a-repartition" };
+    const text = '{"type":"record","name":"Total","fields":[{"name":"city","type":"string"}]}';
+    const registry: SchemaRegistry = { schema: async (...given) => ({ ...(await strings.schema(...given)), text }) };
+    const flagged = (flag: number) => Buffer.concat([FRAMED, Buffer.of(flag)]);
+    assert.equal(
+      await show(flagged(0), source, { registry }),
+      'streams-change > avro (a guess): {"new":null,"old":{"city":"ana"}}',
+    );
+    assert.equal(
+      await show(flagged(1), source, { registry }),
+      'streams-change > avro (a guess): {"new":{"city":"ana"},"old":null}',
+    );
+    assert.equal(await show(hex("0000000007046101"), source, { registry }), String.raw`avro: {"city":"a\u0001"}`);
+    assert.match(await show(flagged(0), VALUE, { registry }), /\$trailing/);
+  });
+
   it("does not take the last byte of a repartitioned number for a flag", async () => {
     const source = { ...VALUE, name: "app-a-repartition" };
     for (const bits of [16, 32, 64])

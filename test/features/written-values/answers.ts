@@ -21,6 +21,9 @@ const DOUBTFUL: Readonly<Record<Series["writer"], readonly string[]>> = {
   spymemcached: ["Long"],
   xmemcached: ["Long"],
   pandas: ["timedelta", "RangeIndex"],
+  php: [],
+  symfony: [],
+  "go-redis": [],
 };
 
 const isAcceptable = ({ series, isEqual, doubt }: Answer): boolean =>

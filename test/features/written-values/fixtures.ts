@@ -6,7 +6,17 @@ export const FIXTURES = join(__dirname, "written.jsonl.br");
 
 /** Random values of one type, as one writer has stored them, with the answers of the writer's language. */
 export interface Series {
-  readonly writer: "jdk" | "jackson" | "kafka" | "spymemcached" | "xmemcached" | "django" | "pandas";
+  readonly writer:
+    | "jdk"
+    | "jackson"
+    | "kafka"
+    | "spymemcached"
+    | "xmemcached"
+    | "django"
+    | "pandas"
+    | "php"
+    | "symfony"
+    | "go-redis";
   readonly type: string;
   /** The path of the value inside what is stored. It is empty if the value is stored by itself. */
   readonly path: string;

@@ -86,33 +86,39 @@ const topic = (name: string, root: string, toRecord: (bytes: Buffer) => Partial<
   },
 });
 
-const DIRECTORY: Place = {
-  name: "a directory",
+const directory = (name: string, extension: string): Place => ({
+  name,
   root: "value",
   async count(stored, counter) {
-    const files = filesOf(Object.fromEntries(stored.map(({ bytes }, at) => [`part-${at}.parquet`, bytes])));
+    const files = filesOf(Object.fromEntries(stored.map(({ bytes }, at) => [`part-${at}.${extension}`, bytes])));
     const hints: string[] = [];
     const onHint = (hint: Parameters<typeof say>[0]) => void hints.push(say(hint));
     const coverage = await countRows(await openDirectory(files, "/data", NEVER), counter, NEVER, { onHint });
     return [...warningLines(coverage).map(say), ...hints].join(" ");
   },
-};
+});
+
+const DIRECTORY = directory("a directory", "parquet");
+const JSON_LINES = directory("a file", "jsonl");
 
 const RECORD = topic("a record", "value", (value) => ({ value }));
 const HEADER = topic("a header", "headers.h", (value) => ({ headers: [{ key: Buffer.from("h"), value }] }));
-const OF_OBJECTS = [
+const IN_CACHE = [
   STRING,
   collection("a hash", "value.cart", (member) => `{"cart": ${member}}`),
   collection("a list", "value", (member) => `[${member}]`),
-  RECORD,
 ];
+const OF_OBJECTS = [...IN_CACHE, RECORD];
 
 export const PLACES: Readonly<Record<Series["writer"], readonly Place[]>> = {
   jdk: OF_OBJECTS,
-  jackson: OF_OBJECTS,
+  jackson: [...OF_OBJECTS, JSON_LINES],
   django: OF_OBJECTS,
   kafka: [RECORD, HEADER],
   spymemcached: [STRING],
   xmemcached: [STRING],
   pandas: [DIRECTORY],
+  php: OF_OBJECTS,
+  symfony: IN_CACHE,
+  "go-redis": IN_CACHE,
 };

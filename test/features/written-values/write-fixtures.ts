@@ -1,4 +1,6 @@
 // Regenerates the fixtures with the real writers: npx tsx test/features/written-values/write-fixtures.ts [seed]
+// It needs Go, and PHP with the Debian packages php-igbinary, php-symfony-cache, php-nesbot-carbon,
+// php-illuminate-collections and php-doctrine-collections.
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
@@ -35,6 +37,8 @@ async function main(seed = "1"): Promise<void> {
   const lines = [
     execFileSync(java(), [...QUICK_JVM, "-cp", classPath, "shop.ValueWriters", seed], options),
     execFileSync(command, [join(__dirname, "value_writers.py"), seed], options),
+    execFileSync("php", [join(__dirname, "value_writers.php"), seed], options),
+    execFileSync("go", ["run", "-C", join(__dirname, "go"), ".", seed], options),
   ];
   writeFileSync(FIXTURES, brotliCompressSync(lines.join("")));
 }

@@ -43,7 +43,7 @@ describe("a count of what real writers have stored in Redis", () => {
     { name: "a list", root: "value", store: (key: string, bytes: Buffer) => client.rpush(key, bytes) },
   ];
 
-  for (const name of ["jdk", "jackson", "django"] as const)
+  for (const name of ["jdk", "jackson", "django", "php", "symfony", "go-redis"] as const)
     for (const place of PLACES)
       it(`gives the writer's answer, or says that it cannot: ${name} in ${place.name}`, () =>
         withCount([{ system: "redis", url: server.url }], async (count) => {
