@@ -18,6 +18,7 @@ import {
   spring,
   upstash,
 } from "./conventions/string-locks";
+import { symfony } from "./conventions/symfony";
 
 /** All known conventions, the most certain first: the first one that recognises a lock wins. */
 export const CONVENTIONS: readonly Convention[] = [
@@ -31,6 +32,7 @@ export const CONVENTIONS: readonly Convention[] = [
   redissonReadWrite,
   redissonLock,
   redissonPermits,
+  symfony,
   pythonRedisLock,
   redLockNet,
   redisPy,

@@ -105,6 +105,9 @@ function isLockShaped({ name, type, length, ttl }: ScannedKey): boolean {
     case "hash":
       return length >= 1 && length <= MAX_LENGTHS.hash && (named || (ttl !== null && ttl <= MAX_LOCK_TTL_MS));
     case "sortedSet":
+      // Symfony's locks always expire.
+      if (ttl !== null && length <= MAX_LENGTHS.hash && (named || ttl <= MAX_LOCK_TTL_MS)) return true;
+      return identifyLock(text).by.length > 0;
     case "set":
       return identifyLock(text).by.length > 0;
     case "list":

@@ -33,11 +33,14 @@ export const set = (members: readonly string[], ttl: number | null = 30_000): En
   ttl,
 });
 
-export const sortedSet = (members: readonly (readonly [string | Uint8Array, number])[]): Entry => ({
+export const sortedSet = (
+  members: readonly (readonly [string | Uint8Array, number])[],
+  ttl: number | null = null,
+): Entry => ({
   type: "sortedSet",
   members: members.map(([member, score]) => [typeof member === "string" ? bytes(member) : member, score] as const),
   length: members.length,
-  ttl: null,
+  ttl,
 });
 
 /** Nodes below a node, in the order in which they were made. @param value data of the node above them */

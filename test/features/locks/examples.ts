@@ -3,6 +3,7 @@ import { hash, list, said, set, sortedSet, string } from "./entries";
 import { CLIENT, type Example, GUID, OTHER, part, QUEUES, titleOf } from "./queue-examples";
 
 const RAW24 = Uint8Array.from({ length: 24 }, (_, index) => (index * 37 + 200) % 256);
+const SYMFONY_TOKEN = Buffer.alloc(32, "symfony").toString("base64");
 const PERMIT = Uint8Array.from({ length: 16 }, (_, index) => 255 - index);
 
 /** An entry of each library, as it writes them, and what is read of it. */
@@ -165,6 +166,40 @@ export const EXAMPLES: readonly Example[] = [
     sure: "shape",
     holders: ["fffefdfcfbfaf9f8f7f6f5f4f3f2f1f0"],
     check: (held) => assert.equal(held.ttl, null),
+  },
+  {
+    title: "Symfony Lock",
+    name: "invoice-run",
+    kept: {
+      "invoice-run": sortedSet(
+        [
+          ["__write__", 1_700_000_300_000],
+          [SYMFONY_TOKEN, 1_700_000_300_000],
+        ],
+        300_000,
+      ),
+    },
+    id: "symfony",
+    sure: "shape",
+    holders: [SYMFONY_TOKEN],
+    check: (held) => assert.deepEqual([held.ttl, held.holders[0]?.mode, held.act], [300_000, undefined, undefined]),
+  },
+  {
+    title: "a read lock of Symfony, beside a reader whose time has ended",
+    name: "invoice-run",
+    kept: {
+      "invoice-run": sortedSet(
+        [
+          [`${"A".repeat(43)}=`, 1_699_999_999_000],
+          [SYMFONY_TOKEN, 1_700_000_300_000],
+        ],
+        300_000,
+      ),
+    },
+    id: "symfony",
+    sure: "guess",
+    holders: [SYMFONY_TOKEN],
+    check: (held) => assert.equal(held.holders[0]?.mode, "read"),
   },
   {
     title: "BullMQ",
