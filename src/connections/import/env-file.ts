@@ -6,6 +6,7 @@ import type { ImportContext, Properties } from "./context";
 import { fromGroup, type Group } from "./env-group";
 import { findLayers } from "./env-layers";
 import { loadLayers, loadVariables } from "./env-variables";
+import { toClientUrl } from "./framework-urls";
 import { findKnown, hasWebInterface, KNOWN, type SystemId } from "./known-systems";
 import { isTemplate } from "./origin";
 import { SPRING_CLIENTS } from "./spring/clients";
@@ -68,7 +69,7 @@ function tryReader(read: Reader): unknown {
 const normalize = (variables: Properties): Properties =>
   new Map(
     [...variables].flatMap(([name, value]) =>
-      value && value !== "null" ? [[name.toUpperCase(), value] as const] : [],
+      value && value !== "null" ? [[name.toUpperCase(), toClientUrl(name.toUpperCase(), value)] as const] : [],
     ),
   );
 

@@ -42,6 +42,9 @@ const TLS = ["TLS", "SSL", "USE_TLS", "USE_SSL", "TLS_ENABLED", "SSL_ENABLED"];
 const ANY_INTERFACE = /(?<=^|^\w+:\/\/)0\.0\.0\.0(?=(:\d+)?(\/|$))/;
 const KAFKA_PROPERTY = /^(security|sasl|ssl|schema\.registry|basic\.auth)\./;
 
+/** The end of a prefix for one of several hosts, which share the settings beside their list. */
+const LIST_ITEM = /(?:HOSTS|ENDPOINTS|NODES|SERVERS)_+\d+_+$/;
+
 /** Reads the variables of a group, and remembers which. */
 class GroupReader {
   private readonly used = new Set<string>();
@@ -49,7 +52,9 @@ class GroupReader {
   constructor(readonly group: Group) {}
 
   get(names: readonly string[], prefix = this.group.prefix): string | undefined {
-    const name = names.map((option) => prefix + option).find((full) => this.group.variables.has(full));
+    const name = [prefix, prefix.replace(LIST_ITEM, "")]
+      .flatMap((one) => names.map((option) => one + option))
+      .find((full) => this.group.variables.has(full));
     if (name) this.used.add(name);
     return name && this.group.variables.get(name);
   }

@@ -2,6 +2,17 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { importProject } from "./project";
 
+describe("the binder of Kafka Streams", () => {
+  it("names the brokers", async () => {
+    const file = "spring.cloud.stream.kafka.streams.binder.brokers=streams:9093";
+    const { candidates } = await importProject({ "src/main/resources/application.properties": file });
+    assert.deepEqual(
+      candidates.map(({ values }) => values),
+      [{ brokers: ["streams:9093"] }],
+    );
+  });
+});
+
 describe("importing Spring configuration", () => {
   it("knows the names of Boot 2, 3 and 4", async () => {
     const { targets } = await importProject({

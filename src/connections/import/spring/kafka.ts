@@ -6,8 +6,9 @@ import type { SpringConfig } from "./config";
 import { sslBundle } from "./ssl-bundle";
 
 const COMMON = "spring.kafka";
-const BINDER = "spring.cloud.stream.kafka.binder";
-const CLIENTS = [...["consumer", "producer", "admin", "streams"].map((client) => `${COMMON}.${client}`), BINDER];
+/** The binders of Spring Cloud Stream for Kafka's clients, and for Kafka Streams. */
+const BINDERS = ["spring.cloud.stream.kafka.binder", "spring.cloud.stream.kafka.streams.binder"];
+const CLIENTS = [...["consumer", "producer", "admin", "streams"].map((client) => `${COMMON}.${client}`), ...BINDERS];
 
 /** Under relaxed binding, these are also Spring's names: `ssl.trust-store-location`. */
 const TYPED_PROPERTIES = [
@@ -30,7 +31,7 @@ export function springKafka(config: SpringConfig, parsers: Parsers): readonly Fo
     const bundle = sslBundle(config, config.get(`${client}.ssl.bundle`, `${COMMON}.ssl.bundle`));
     return withDetails(kafkaConnection(parsers, properties), bundle);
   });
-  const ignored = [COMMON, BINDER].flatMap((prefix) => config.unusedBelow(prefix));
+  const ignored = [COMMON, ...BINDERS].flatMap((prefix) => config.unusedBelow(prefix));
   return found.map((connection) => withDetails(connection, { ignored }));
 }
 
@@ -40,7 +41,8 @@ function collectProperties(config: SpringConfig, prefix: string): Map<string, st
     const value = config.get(from);
     if (value !== undefined) properties.set(name, value && name.endsWith(".location") ? config.path(value) : value);
   };
-  if (prefix === BINDER) {
+  const isBinder = BINDERS.includes(prefix);
+  if (isBinder) {
     copy(BOOTSTRAP, `${prefix}.brokers`);
     const port = config.get(`${prefix}.default-broker-port`);
     // Without brokers of its own, the binder takes those of Spring Kafka before its default host.
@@ -48,14 +50,14 @@ function collectProperties(config: SpringConfig, prefix: string): Map<string, st
     if (port && hosts) properties.set(BOOTSTRAP, withPort(hosts, port));
   }
   for (const name of TYPED_PROPERTIES) copy(name, `${prefix}.${name}`);
-  const map = `${prefix}.${prefix === BINDER ? "configuration" : "properties"}`;
+  const map = `${prefix}.${isBinder ? "configuration" : "properties"}`;
   for (const name of config.namesBelow(map)) copy(name, `${map}.${name}`);
   return properties;
 }
 
 function jaas(config: SpringConfig): readonly (readonly [string, string])[] {
   return ["username", "password"].flatMap((name) => {
-    const value = config.get(`${COMMON}.jaas.options.${name}`, `${BINDER}.jaas.options.${name}`);
+    const value = config.get(...[COMMON, ...BINDERS].map((prefix) => `${prefix}.jaas.options.${name}`));
     return value ? [[`sasl.${name}`, value] as const] : [];
   });
 }
