@@ -20,6 +20,7 @@ interface Content {
   /** Members of the document, as JSON. */
   readonly fields: readonly string[];
   readonly notice: Text;
+  /** It is absent if `fields` has all of the value. */
   readonly omitted?: Text;
 }
 
@@ -73,9 +74,7 @@ export async function readModuleType(
     : text("This type cannot list its items: query it with {0} in the console", command);
   return {
     json: objectJson([...fields, ...(content?.fields ?? [])]),
-    omitted: content
-      ? (content.omitted ?? text("Of a large value of the type {0}, only a part is read.", name))
-      : unread,
+    omitted: content ? content.omitted : unread,
     notice: content?.notice ?? withoutContent,
   };
 }
@@ -91,6 +90,8 @@ const findNumber = (info: Properties, name: string): number | undefined =>
 
 const countOrUnknown = (total: number | undefined) => (total === undefined ? "?" : count(total));
 
+const onlyPartOf = (type: string): Text => text("Of a large value of the type {0}, only a part is read.", type);
+
 async function readArray(reader: KeyReader, info: Properties, members: MemberWriter): Promise<Content> {
   const total = findNumber(info, "count");
   const found = await reader.ask("ARSCAN", "0", LAST_POSITION, "LIMIT", `${await elementsAtOnce(reader, total)}`);
@@ -101,6 +102,7 @@ async function readArray(reader: KeyReader, info: Properties, members: MemberWri
     );
   return {
     fields: [`"elements": ${objectJson(elements, "  ")}`],
+    omitted: elements.length === total ? undefined : onlyPartOf("array"),
     notice:
       elements.length === total
         ? text("All elements, by position")
@@ -114,6 +116,10 @@ async function readTimeSeries(reader: KeyReader, info: Properties): Promise<Cont
     .map(([time, value]) => `{ "timestamp": ${numberJson(textIn(time))}, "value": ${numberJson(textIn(value))} }`);
   return {
     fields: [`"samples": ${listJson(samples, "  ")}`],
+    omitted:
+      samples.length < MAX_ELEMENTS || samples.length === findNumber(info, "totalSamples")
+        ? undefined
+        : onlyPartOf("TSDB-TYPE"),
     notice: text(
       "The newest {0} of {1} samples",
       count(samples.length),
@@ -127,7 +133,11 @@ async function readTopItems(reader: KeyReader, info: Properties): Promise<Conten
   const total = findNumber(info, "k");
   if (total === undefined) return undefined;
   if (total > MAX_ELEMENTS)
-    return { fields: [], notice: text("Too many items to show: list them with {0} in the console", "TOPK.LIST") };
+    return {
+      fields: [],
+      omitted: onlyPartOf("TopK-TYPE"),
+      notice: text("Too many items to show: list them with {0} in the console", "TOPK.LIST"),
+    };
   const items = pairsIn(arrayIn(await reader.ask("TOPK.LIST", "WITHCOUNT"))).map(
     ([item, times]) => `{ "item": ${formatFact(item)}, "count": ${formatFact(times)} }`,
   );

@@ -15,7 +15,7 @@ import type { SearchFilter } from "../../../core/contract/search";
 import type { Access } from "../../../core/contract/system";
 import { TimeSlice } from "../../../core/deadline";
 import { Failure } from "../../../core/failure";
-import { matcher } from "../../../core/names/matcher";
+import { globber, matcher } from "../../../core/names/matcher";
 import { decodeName } from "../../../core/names/stored-forms";
 import { size, type Text, text } from "../../../core/text";
 import { UNDECODED } from "../../kit/decoded-value";
@@ -144,22 +144,30 @@ class Step {
     return order === "index" || order === "score" ? `${start.position}` : undefined;
   }
 
+  /**
+   * The server filters names first, so that plain matches show at once. It can only match bytes, and a serializer's
+   * bytes need not contain the text that is shown, so a second scan then decodes the other names.
+   */
   async find(batch: PageRequest, { find = "", inValues }: EntryRequest, total = 0): Promise<StepResult> {
     const { type, reader } = this;
     const hasNames = "scan" in COLLECTIONS[type];
     const searchesValues = !hasNames || (type === "hash" && inValues === true);
-    const pattern = searchesValues || (await this.hasEncodedNames(batch)) ? undefined : matchPattern(find);
+    const pattern = matchPattern(find);
+    const isLeft = this.compileIsLeft(pattern);
     const matches = entryMatcher(find, searchesValues);
     const matchesId = matcher(find);
     const end = performance.now() + STEP_MS;
     let found: StoredEntry[] = [];
     let warning: Text | undefined;
     let passed = 0;
-    let { cursor } = batch;
-    if (hasNames && cursor === undefined) found = await this.exactly(find.trim());
+    let { pass, cursor } = parseFindCursor(batch.cursor, searchesValues || total <= batch.count ? "all" : "filtered");
+    const scans = pass === "all" ? 1 : 2;
+    if (hasNames && batch.cursor === undefined) found = await this.exactly(find.trim());
+    let isOver = false;
     do {
-      const next = await readPage(reader, { ...batch, pattern, cursor });
-      const read = listEditable(next, { ...batch, cursor });
+      const next = await readPage(reader, { ...batch, pattern: pass === "filtered" ? pattern : undefined, cursor });
+      const listed = listEditable(next, { ...batch, cursor });
+      const read = pass === "rest" ? listed.filter(isLeft) : listed;
       if (next.isShifted) warning = SHIFTED;
       for (const [at, entry] of (await this.decode(read)).entries()) {
         const contents = searchesValues ? listContents(entry) : [entry.name];
@@ -167,11 +175,21 @@ class Step {
         if (stored && (matches(entry, stored) || (type === "stream" && matchesId(entry.id)))) found.push(stored);
         else if (contents.some((one) => one?.isTruncated)) warning ??= LONG_VALUES;
       }
-      passed += pattern === undefined ? read.length : batch.count;
+      passed += pass === "filtered" ? batch.count : listed.length;
       cursor = next.cursor;
-    } while (cursor !== undefined && found.length === 0 && performance.now() < end);
+      if (cursor === undefined && pass === "filtered") pass = "rest";
+      else isOver = cursor === undefined;
+    } while (!isOver && found.length === 0 && performance.now() < end);
     const entries = await this.buildEntries(type === "zset" ? await this.addRanks(found, batch) : found);
-    return { entries, cursor, warning, ...(total ? { progress: passed / total } : {}) };
+    const next = isOver ? undefined : `${pass}/${cursor ?? ""}`;
+    return { entries, cursor: next, warning, ...(total ? { progress: passed / total / scans } : {}) };
+  }
+
+  /** Whether a name may match, although the server's filter has left it out. */
+  private compileIsLeft(pattern: string): (entry: StoredEntry) => boolean {
+    const wasListed = globber(Buffer.from(pattern));
+    const decoder = this.newDecoder();
+    return (entry) => (decoder.isEncoded(entry) || decodeName(entry.name) !== undefined) && !wasListed(entry.name);
   }
 
   /** The entries of one page that meet a condition. It sees them as a search of the key's entries does. */
@@ -213,13 +231,6 @@ class Step {
     return content === undefined ? [] : [{ name, content }];
   }
 
-  /** The server can only match bytes, and a serializer's bytes need not contain the text that is shown. */
-  private async hasEncodedNames(batch: PageRequest): Promise<boolean> {
-    const sample = await readPage(this.reader, { ...batch, cursor: undefined, count: Math.min(20, batch.count) });
-    const decoder = this.newDecoder();
-    return listStored(sample).some((entry) => decoder.isEncoded(entry) || decodeName(entry.name) !== undefined);
-  }
-
   /** Decodes the entries of a page, and adds the expiry of fields. */
   private async buildEntries(stored: readonly StoredEntry[]): Promise<Entry[]> {
     if (this.type !== "hash" || !this.hasFieldTtls) return this.decode(stored);
@@ -248,6 +259,15 @@ class Step {
   private newDecoder(): EntryDecoder {
     return new EntryDecoder(this.target, this.type, this.decoder, this.signal);
   }
+}
+
+/** A scan of “Find”: of all entries, of the names that the server matches, or of the rest. */
+type FindPass = "all" | "filtered" | "rest";
+
+/** @param first the scan with which a search begins */
+function parseFindCursor(written: string | undefined, first: FindPass): { pass: FindPass; cursor: string | undefined } {
+  const [, pass = first, cursor] = /^(all|filtered|rest)\/(.*)$/s.exec(written ?? "") ?? [];
+  return { pass: pass as FindPass, cursor: cursor || undefined };
 }
 
 function listEditable(page: Page, { isDescending, cursor }: PageRequest): readonly StoredEntry[] {

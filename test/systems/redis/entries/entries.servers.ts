@@ -117,6 +117,21 @@ for (const flavor of ["Redis", "Valkey"])
       assert.equal((await allEntries(session, "packed", { find: "number 42 " })).length, 1);
     });
 
+    it("finds a serialized member among many plain ones, each once", async () => {
+      // Python: pickle.dumps(424242, 4)
+      const pickled = Buffer.from("80049506000000000000004a327906002e", "hex");
+      await client.sadd(
+        "mostly-plain",
+        ...numbers(6_000).map((n) => `tag-${n}`),
+        pickled,
+        "tag-424242",
+        "i:424242;",
+        's:6:"424242";',
+      );
+      const found = namesOf(await allEntries(session, "mostly-plain", { find: "424242" }));
+      assert.deepEqual(found.sort(), ["424242", "424242", "i:424242;", "tag-424242"]);
+    });
+
     it("finds entries by other stored forms of a name or an ID", async () => {
       const id = "7b1f3c52-9a04-4d6e-8c11-20aa5be0f9d3";
       const guid = Buffer.from("UjwfewSabk2MESCqW+D50w==", "base64");
