@@ -423,7 +423,7 @@ export type ApiJobState = "waiting" | "active" | "delayed" | "blocked" | "retryi
 
 /**
  * A job queue, with the number of stored jobs in each state. A figure is null if the library does not record it, or if
- * it was not read.
+ * it was not read. If `retrying` is null, `delayed` may include such jobs.
  */
 export interface ApiJobQueue
   extends Pick<ApiGroupLag, "verdict" | "problem" | "past" | "events" | "containers">,

@@ -55,11 +55,11 @@ describe("a column without a value of the operand's kind", () => {
   const FILES = { csv: "id,total\n1,BOI=\n2,B9A=", "JSON lines": '{"total":"BOI="}\n{"total":"B9A="}\n' };
 
   for (const [format, data] of Object.entries(FILES))
-    for (const operator of [">", "="])
+    for (const [operator, gap] of Object.entries({ ">": " 2 rows were skipped", "=": "" }))
       it(`has a hint with one of its values: ${operator} in ${format}`, async () =>
         assert.equal(
-          await summarize(data, { expression: `total ${operator} 10` }),
-          '0 “total” has values that cannot be compared with “10”, such as "BOI=".',
+          (await summarize(data, { expression: `total ${operator} 10` })).replace(/\. A value cannot.*/, ""),
+          `0 “total” has values that cannot be compared with “10”, such as "BOI=".${gap}`,
         ));
 
   it("has no hint if only the first member of a struct is of another kind", async () =>
@@ -146,8 +146,11 @@ describe("the number format of delimited text", () => {
     assert.equal(await summarize({ a: comma, b: point }, { measure: "price" }), "2 3.0");
   });
 
-  it("makes a gap of an amount in parentheses, but not of a note", async () => {
-    assert.match(await summarize("id,n\n1,5\n2,(3 left)\n3,(7)\n", { expression: "n > 1" }), /^1 1 row was skipped\./);
+  it("makes a gap of an amount in parentheses and of a note, but not of a missing value", async () => {
+    assert.match(
+      await summarize("id,n\n1,5\n2,(3 left)\n3,(7)\n4,N/A\n", { expression: "n > 1" }),
+      /^1 .* 2 rows were skipped\./,
+    );
   });
 
   it("holds behind a mask, which also hides the example of a value that is no number", async () => {

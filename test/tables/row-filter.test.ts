@@ -28,7 +28,7 @@ describe("the filter of a table", () => {
     "time > 5": "condition 011",
     '"unit price" > 9': "condition 01?",
     "a.b.c[1] = 2": "condition 100",
-    "a.b = 2026-03-04": "condition 001",
+    "a.b = 2026-03-04": "condition ?01",
     "“金额（元）”＞2": "condition 001",
     "key contains ID": "condition 010",
     "300": "text 110",

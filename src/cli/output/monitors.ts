@@ -144,7 +144,7 @@ function listQueueColumns(
     new Set(queues.map(({ database, library, group }) => `${database} ${library} ${group}`)).size < queues.length;
   const toColumn = (name: QueueCount): Column<ApiJobQueue> => ({
     title: name.toUpperCase(),
-    cell: (queue) => format(queue[name]),
+    cell: (queue) => (name === "delayed" && queue.delayed && queue.retrying === null ? "≤" : "") + format(queue[name]),
     kind: "number",
     isOptional: true,
   });

@@ -120,8 +120,6 @@ export interface ScannedItem extends ItemState {
   readonly address: Address;
   /** When a file was last written, in milliseconds since 1970. */
   readonly modifiedAt?: number;
-  /** The number of the item's last write, if the server numbers all writes in one sequence. It is not compared. */
-  readonly sequence?: bigint;
 }
 
 /** The state of an item at one moment. With neither `value` nor `digest`, its content is unknown. */
@@ -137,6 +135,8 @@ export interface ItemState {
   readonly digest?: Uint8Array;
   /** The size in bytes. It is compared only if the content is unknown in both scans. */
   readonly size?: number;
+  /** The number of the item's last write, if the server numbers all writes in one sequence. It is compared like `size`. */
+  readonly sequence?: bigint;
   /**
    * When the item expires, in milliseconds since 1970 by the local clock. It is null if the item could have an expiry
    * but has none, and absent if the expiry is unknown or does not apply.

@@ -12,6 +12,8 @@ export interface QueueFigures {
   /** The messages per second that are written (`in`) and read (`out`). */
   readonly in?: number;
   readonly out?: number;
+  /** True if the queue may have consumers that `out` and `consumed` leave out. */
+  readonly isUncounted?: boolean;
   /** A counter of all messages that were consumed. It shows a slow consumer, whose rate is 0 in most samples. */
   readonly consumed?: number;
   /** When the oldest waiting message was written, in milliseconds since 1970. */

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import type { Decoding, RegisteredSchema, SchemaRegistry, ValueSource } from "../../core/contract/decoding";
 import { Failure, hasCode } from "../../core/failure";
 import { isMirrorMakerRecord } from "../../core/frameworks/mirror-maker";
@@ -20,7 +21,8 @@ import { defaultSubject } from "./subjects";
 import { hasUnlikelyId, type NamedSchema, namedSchema, unframed, unpacked } from "./wire-format";
 
 /** `chosen` is set where it is not simply the registry or the caller's rule. */
-export type SchemaDecoding = Omit<Decoding, "chosen"> & Partial<Pick<Decoding, "chosen">>;
+export type SchemaDecoding = Omit<Decoding, "chosen"> &
+  Partial<Pick<Decoding, "chosen">> & { readonly guess?: boolean };
 
 export interface SchemaRequest {
   readonly bytes: Uint8Array;
@@ -133,18 +135,23 @@ export class SchemaDecoder {
     }
   }
 
+  /** The newest version that fits. It is a guess if an older one reads the bytes differently. */
   private async bySubject(request: SchemaRequest): Promise<SchemaDecoding | undefined> {
     const { bytes, source, signal } = request;
     let exists = false;
+    let newest: SchemaDecoding | undefined;
     for await (const schema of this.lookup?.avroVersions(source, signal) ?? []) {
       exists = true;
       try {
-        return await this.decode(schema, unframed(bytes), request);
+        const found = await this.decode(schema, unframed(bytes), request);
+        if (newest && !found.problems && !isDeepStrictEqual(found.value, newest.value))
+          return { ...newest, guess: true };
+        newest ??= found;
       } catch (error) {
         if (!isMismatch(error)) throw error;
       }
     }
-    if (!exists) return undefined;
+    if (newest || !exists) return newest;
     throw new DecodeError(
       text(
         "The value matches no version of the subject {0}. At most the latest {1} are tried.",

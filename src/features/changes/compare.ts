@@ -18,8 +18,10 @@ export function compareStates(before: ItemState, after: ItemState, times: ScanTi
   const note = compareExpiry(before, after, times);
   if (note) return { note };
   if (hasContent(before) || hasContent(after)) return isContentChanged(before, after) ? {} : undefined;
-  if (before.size === undefined || after.size === undefined || before.size === after.size) return undefined;
-  return { note: text("Its size changed from {0} to {1}.", size(before.size), size(after.size)) };
+  if (before.size !== undefined && after.size !== undefined && before.size !== after.size)
+    return { note: text("Its size changed from {0} to {1}.", size(before.size), size(after.size)) };
+  const isWritten = before.sequence && after.sequence && before.sequence !== after.sequence;
+  return isWritten ? { note: text("It was written again, perhaps with the same value.") } : undefined;
 }
 
 const hasContent = ({ value, digest }: ItemState): boolean => value !== undefined || digest !== undefined;

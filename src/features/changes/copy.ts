@@ -32,8 +32,17 @@ export const hashValue = (value: Uint8Array): Uint8Array =>
   Buffer.from(hash("sha256", value, "binary").slice(0, HASH_BYTES), "binary");
 
 /** An entry has these flags, the index of its type, and then the members that the flags announce, in this order. */
-const HAS = { smallSize: 1, size: 2, expiry: 4, noExpiry: 8, schema: 16, value: 32, digest: 64 } as const;
-const MAX_HEADER_BYTES = 32;
+const HAS = {
+  smallSize: 1,
+  size: 2,
+  expiry: 4,
+  noExpiry: 8,
+  schema: 16,
+  value: 32,
+  digest: 64,
+  sequence: 128,
+} as const;
+const MAX_HEADER_BYTES = 48;
 const SLASH = 0x2f;
 
 /** The items of one scan by their paths, in its order. They are packed, since objects would take 400 bytes for each. */
@@ -58,10 +67,12 @@ export class Copy {
     if (table.find(key) !== ABSENT) return ABSENT;
     const { type, value, digest, size, expiresAt, schema } = budget.keep(state);
     const content = value ?? digest ?? null;
+    const sequence = content ? undefined : state.sequence;
     const flags =
       (size === undefined ? 0 : (size & 0x7fffffff) === size ? HAS.smallSize : HAS.size) |
       (expiresAt === undefined ? 0 : expiresAt === null ? HAS.noExpiry : HAS.expiry) |
       (schema === undefined ? 0 : HAS.schema) |
+      (sequence === undefined ? 0 : HAS.sequence) |
       (value ? HAS.value : digest ? HAS.digest : 0);
     const entry = table.begin(key, MAX_HEADER_BYTES + measurePart(content));
     entry.writeCount(flags);
@@ -69,6 +80,7 @@ export class Copy {
     if (flags & HAS.smallSize) entry.writeCount(size as number);
     if (flags & HAS.size) entry.writeDouble(size as number);
     if (flags & HAS.expiry) entry.writeDouble(expiresAt as number);
+    if (sequence !== undefined) entry.writeDouble(Number(sequence));
     // Items with the same schema follow each other.
     if (schema !== undefined) entry.writeCount((schemas.at(-1) === schema ? schemas.length : schemas.push(schema)) - 1);
     entry.writePart(content);
@@ -103,10 +115,19 @@ export class Copy {
     const type = this.types[entry.readCount()] as string;
     const size = flags & HAS.smallSize ? entry.readCount() : flags & HAS.size ? entry.readDouble() : undefined;
     const expiresAt = flags & HAS.expiry ? entry.readDouble() : flags & HAS.noExpiry ? null : undefined;
+    const sequence = flags & HAS.sequence ? BigInt(entry.readDouble()) : undefined;
     const schema = flags & HAS.schema ? this.schemas[entry.readCount()] : undefined;
     const content = entry.readPart() ?? undefined;
     const value = flags & HAS.value ? content : undefined;
-    return { type, value, digest: value ? undefined : content, size, expiresAt, schema };
+    return {
+      type,
+      value,
+      digest: value ? undefined : content,
+      size,
+      expiresAt,
+      schema,
+      ...(sequence !== undefined && { sequence }),
+    };
   }
 }
 

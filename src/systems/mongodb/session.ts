@@ -40,6 +40,7 @@ import { readCountedDocuments } from "./query/counted-documents";
 import { assertOwnFilter } from "./query/own-filter";
 import { SearchedDocuments } from "./query/searched-documents";
 import { withLoggedForms } from "./search";
+import { withSearchStaleness, withStalenessGap } from "./staleness";
 import { collectionsPage, databaseNode, databasesPage, findCollection } from "./tree/collections";
 import { documentNode, searchedName } from "./tree/documents";
 import { collectionFacts, documentFacts } from "./tree/facts";
@@ -100,7 +101,6 @@ export async function openSession(connection: Connection, context: SessionContex
     exports: {
       async *read(request, signal) {
         const { DocumentExport } = await import("./transfer/export-documents");
-        const { withStalenessGap } = await import("./transfer/staleness");
         const own = (request.isCheckpoint ? primaryQueries : queries).withDeadlines();
         const pages = new DocumentExport({ queries: own, signal }, request, location.db).read();
         const mode = request.isCheckpoint ? "primary" : parseReadPreference(location).mode;
@@ -212,12 +212,17 @@ export async function openSession(connection: Connection, context: SessionContex
       return isCollection(target) ? readCountedDocuments(queries, target, request, decoder) : undefined;
     },
   });
-  const search: SearchSource = {
+  const searchAny: SearchSource = {
     async search(address, request, signal) {
       await noteCollation(queries, address, request.filter, signal);
       return walk.search(address, { ...request, filter: withLoggedForms(request.filter) }, signal);
     },
   };
+  const { mode } = parseReadPreference(location);
+  const mayReadSecondary = mode !== "primary" || location.isDirect;
+  const search = mayReadSecondary
+    ? withSearchStaleness(searchAny, { queries, mode, primary: primaryQueries })
+    : searchAny;
   // Members that respond but cannot serve this connection, as during an election, can still report their health.
   const firstRequest = session.check(opening).catch((error: unknown) => {
     if (!hasCode(error, "unavailable")) throw error;

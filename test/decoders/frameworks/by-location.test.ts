@@ -139,8 +139,27 @@ describe("a guess by place", () => {
       await show(flagged(1), source, { registry }),
       'streams-change > avro (a guess): {"new":{"city":"ana"},"old":null}',
     );
-    assert.equal(await show(hex("0000000007046101"), source, { registry }), String.raw`avro: {"city":"a\u0001"}`);
+    assert.equal(await show(hex("000000000706616e01"), source, { registry }), String.raw`avro: {"city":"an\u0001"}`);
     assert.match(await show(flagged(0), VALUE, { registry }), /\$trailing/);
+  });
+
+  it("calls unframed Avro a guess if an older version reads it differently", async () => {
+    const withVersions = (...names: readonly string[]): SchemaRegistry => ({
+      ...failing("notFound"),
+      async version(subject, wanted) {
+        const version = wanted === "latest" ? names.length : wanted;
+        const text = JSON.stringify({
+          type: "record",
+          name: "Total",
+          fields: [{ name: names[version - 1], type: "string" }],
+        });
+        return { type: "AVRO", id: version, subjects: [{ subject, version }], text, references: new Map() };
+      },
+    });
+    const showWith = (...names: readonly string[]) =>
+      show(hex("06616e61"), VALUE, { registry: withVersions(...names), rules: { orders: "avro" } });
+    assert.equal(await showWith("city", "city"), 'avro: {"city":"ana"}');
+    assert.equal(await showWith("name", "city"), 'avro (a guess): {"city":"ana"}');
   });
 
   it("does not take the last byte of a repartitioned number for a flag", async () => {

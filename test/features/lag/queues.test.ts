@@ -40,6 +40,18 @@ describe("lag of a queue without offsets", () => {
     }
   });
 
+  it("is unknown instead of stalled if the server does not count what its consumers take", async () => {
+    for (const [state, isUncounted] of [
+      ["STALLED", false],
+      ["UNKNOWN", true],
+    ] as const) {
+      const scenario = new Scenario();
+      for (let minute = 0; minute < 7; minute++)
+        await scenario.take(MINUTE, [queue(40, { in: 0, out: 0, consumed: 0, isUncounted })]);
+      assert.equal(scenario.group().verdict.state, state);
+    }
+  });
+
   it("has the unacknowledged messages in its first verdict", async () => {
     const { groups } = await new Scenario().take(0, [queue(12, { ready: 5, unacknowledged: 7 })]);
     assert.deepEqual([groups[0]?.verdict.inputs.ready, groups[0]?.verdict.inputs.unacknowledged], [5, 7]);

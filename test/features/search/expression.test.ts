@@ -97,7 +97,7 @@ describe("typed conditions", () => {
     const order = itemOf({ value: `a:3:{s:5:"roles";${roles}s:5:"items";${items}s:4:"last";r:6;}` });
     await assertAll("match", ["roles = dev", "items.sku = B", "items[0].sku = B", "items.value.sku = B"], order);
     await assertAll("no match", ["roles != admin", "roles[0] = dev", "items.sku = C"], order);
-    await assertAll("undecided", ["last.sku = B"], order);
+    await assertAll("match", ["last.sku = B"], order);
     for (const value of [roles, 's:3:"dev";']) await assertAll("match", ["value = dev"], itemOf({ value }));
     await assertAll("match", ["value = 42", "value > 41"], itemOf({ value: "i:42;" }));
   });

@@ -329,12 +329,21 @@ describe("a real Memcached", () => {
       const list = async (id: string) =>
         listChanges(await api.changes(id), base).filter((line) => !/sample/.test(line));
       const ttl = "changed ttl: Its time to live was removed.";
+      const again = (name: string) => `changed ${name}: It was written again, perhaps with the same value.`;
       assert.deepEqual(await list(values.id), [
         ...["added new", "changed equal", "changed flags: Its flags changed from 0 to 2.", "changed grown", ttl],
       ]);
       assert.deepEqual(
         (await list(names.id)).map((line) => line.replace(/ from .*/, "")),
-        ["added new", "changed flags: Its size changed", "changed grown: Its size changed", ttl],
+        [
+          "added new",
+          again("empty"),
+          again("equal"),
+          "changed flags: Its size changed",
+          "changed grown: Its size changed",
+          again("same"),
+          ttl,
+        ],
       );
       for (const { id } of keys) assert.deepEqual(await list(id), ["added new"]);
       const { changes } = await api.changes(values.id, { limit: 1_000 });

@@ -45,7 +45,7 @@ export const NO_CONSUMERS: Rule = {
  * steady backlog may well be read.
  */
 const tellsReading = ({ group, sample }: Facts): boolean =>
-  group.sample.phase !== "unknown" || sample.queue?.out !== undefined;
+  !sample.queue?.isUncounted && (group.sample.phase !== "unknown" || sample.queue?.out !== undefined);
 
 export const STALLED: Rule = {
   state: "STALLED",

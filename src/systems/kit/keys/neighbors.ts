@@ -1,7 +1,7 @@
-import { segment } from "../../../core/address";
 import { isFailure, orFailure } from "../../../core/failure";
 import { count, type Text, text } from "../../../core/text";
 import type { KnownNames } from "../names/name-tree";
+import { cursorAfterName } from "../names/tree-page";
 import { MAX_NEIGHBORS, MIN_NEIGHBORS } from "../usual-format";
 import type { KeyEditContext } from "./edited-key";
 
@@ -24,7 +24,7 @@ export async function listNeighbors(
   const known = await readNames().catch(orFailure(signal));
   if (isFailure(known)) return [];
   // The cursor skips the namespaces, which come first.
-  const request = { cursor: `k/${segment(prefix)}`, limit: MAX_NEIGHBORS };
+  const request = { cursor: cursorAfterName(Buffer.alloc(0)), limit: MAX_NEIGHBORS };
   return (await known.view.page(prefix, delimiter, request, signal)).rows.filter((row) => Buffer.isBuffer(row));
 }
 

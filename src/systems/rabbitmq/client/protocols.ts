@@ -46,3 +46,16 @@ export async function listConverted(
   if (!hasFeature(version, "messageContainers")) return [];
   return (await listProtocols(api, version, vhost, signal)).filter((name) => name !== STREAMS);
 }
+
+/** The virtual hosts with a client that may consume from a queue without being counted. The stream protocol reads none. */
+export async function listUncountedHosts(
+  api: Api,
+  version: string,
+  signal: AbortSignal,
+): Promise<ReadonlySet<unknown>> {
+  if (!hasFeature(version, "nativeMqtt")) return new Set();
+  const hosts = await api.longList("GET /api/connections", signal, { query: { columns: "vhost,protocol" } }, (row) =>
+    (nameIfUncounted(textIn(row, "protocol"), version) ?? STREAMS) === STREAMS ? undefined : row.vhost,
+  );
+  return new Set(hosts);
+}

@@ -6,7 +6,9 @@ import { isCeleryControlExchange, isCeleryQueue } from "../../../core/frameworks
 import { count, text } from "../../../core/text";
 import { listScope } from "../changes/scope";
 import { type Api, type Fields, fieldsIn, textIn } from "../client/api";
+import { listUncountedHosts } from "../client/protocols";
 import { allQueues, type Queue } from "../client/queues";
+import { readVersion } from "../client/version";
 import type { HiddenVhost, Visibility } from "../client/visibility";
 import type { DeadLetterFinder } from "../dead-letters/finder";
 import { connectionLabel } from "../tree/nodes";
@@ -32,6 +34,7 @@ export const rabbitLag = (api: Api, visibility: Visibility, finder: DeadLetterFi
     const known = isFailure(consumers) ? undefined : consumers;
     const missing: Missing[] = isFailure(consumers) ? [{ what: text("The consumers"), why: consumers.what }] : [];
     const ofCelery = await findCeleryQueues(api, queues, signal);
+    const uncounted = await findUncounted(api, queues, signal);
     const delays = await finder.findDelays(queues, signal);
     const bySource = Map.groupBy(
       [...dead].flatMap(([id, letters]) => letters.sources.map((source) => ({ id, letters, source }))),
@@ -48,7 +51,11 @@ export const rabbitLag = (api: Api, visibility: Visibility, finder: DeadLetterFi
       const sample = buildGroupSample(
         id,
         queue,
-        { ...(ofCelery.has(queue) && { holdsForLater: true }), ...(delays.has(id) && { delay: delays.get(id) }) },
+        {
+          ...(uncounted.has(queue) && { isUncounted: true }),
+          ...(ofCelery.has(queue) && { holdsForLater: true }),
+          ...(delays.has(id) && { delay: delays.get(id) }),
+        },
         isPartial && !(seesOtherUsers && members.length) ? undefined : members,
       );
       const [deadLetters, deadLetterQueues] = [dead.get(id), bySource.get(id)];
@@ -109,6 +116,16 @@ async function findCeleryQueues(api: Api, queues: readonly Queue[], signal: Abor
   return new Set((await Promise.all(found)).flat());
 }
 
+/** The queues whose backlog seems to stand, in a virtual host with clients whose messages the server does not count. */
+async function findUncounted(api: Api, queues: readonly Queue[], signal: AbortSignal): Promise<ReadonlySet<Queue>> {
+  const standing = queues.filter(
+    ({ consumers, ready, unacknowledged, out }) => consumers && (ready || unacknowledged) && !out,
+  );
+  const version = standing.length ? await readVersion(api, signal).catch(orUnknown) : undefined;
+  const hosts = version ? await listUncountedHosts(api, version, signal).catch(orUnknown) : undefined;
+  return new Set(standing.filter(({ vhost }) => hosts?.has(vhost)));
+}
+
 async function consumersByQueue(api: Api, signal: AbortSignal): Promise<ReadonlyMap<string, readonly MemberSample[]>> {
   const [consumers, connections = []] = await Promise.all([
     api.list("GET /api/consumers", [], signal, CONSUMER_COLUMNS),
@@ -125,7 +142,7 @@ async function consumersByQueue(api: Api, signal: AbortSignal): Promise<Readonly
 function buildGroupSample(
   id: string,
   queue: Queue,
-  purpose: Pick<QueueFigures, "holdsForLater" | "delay">,
+  purpose: Pick<QueueFigures, "holdsForLater" | "delay" | "isUncounted">,
   members: readonly MemberSample[] | undefined,
 ): GroupSample {
   const { name, type, state, ready, unacknowledged, oldestAt } = queue;

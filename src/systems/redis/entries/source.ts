@@ -20,6 +20,7 @@ import { decodeName } from "../../../core/names/stored-forms";
 import { size, type Text, text } from "../../../core/text";
 import { UNDECODED } from "../../kit/decoded-value";
 import { keyNotFound } from "../../kit/keys/not-found";
+import { keyValue } from "../../kit/names/name-address";
 import { NamedItem } from "../../kit/search/items";
 import type { Opened } from "../client/connect";
 import { knowsFieldTtls } from "../client/identity";
@@ -49,6 +50,12 @@ import { matchPattern } from "./match-pattern";
 const PAGE_ENTRIES = 200;
 /** How long a step continues to search while it finds nothing. */
 const STEP_MS = 250;
+
+/**
+ * Matches the names that may stand for a text without containing it. They have a byte that is not printable ASCII, an
+ * escape with % or + or a backslash, or the H with which gzip begins in Base64.
+ */
+const MAYBE_ENCODED = "*[^ -$&-*,-GI-Z^-~]*";
 
 const LONG_VALUES = text("Values larger than {0} were not searched in full.", size(MAX_FIELD_BYTES));
 
@@ -154,6 +161,8 @@ class Step {
     const searchesValues = !hasNames || (type === "hash" && inValues === true);
     const pattern = matchPattern(find);
     const isLeft = this.compileIsLeft(pattern);
+    const hasRule = this.decoder.hasRule(keyValue(this.target.key));
+    const patterns = { all: undefined, filtered: pattern, rest: hasRule ? undefined : MAYBE_ENCODED };
     const matches = entryMatcher(find, searchesValues);
     const matchesId = matcher(find);
     const end = performance.now() + STEP_MS;
@@ -165,7 +174,7 @@ class Step {
     if (hasNames && batch.cursor === undefined) found = await this.exactly(find.trim());
     let isOver = false;
     do {
-      const next = await readPage(reader, { ...batch, pattern: pass === "filtered" ? pattern : undefined, cursor });
+      const next = await readPage(reader, { ...batch, pattern: patterns[pass], cursor });
       const listed = listEditable(next, { ...batch, cursor });
       const read = pass === "rest" ? listed.filter(isLeft) : listed;
       if (next.isShifted) warning = SHIFTED;
@@ -175,7 +184,7 @@ class Step {
         if (stored && (matches(entry, stored) || (type === "stream" && matchesId(entry.id)))) found.push(stored);
         else if (contents.some((one) => one?.isTruncated)) warning ??= LONG_VALUES;
       }
-      passed += pass === "filtered" ? batch.count : listed.length;
+      passed += patterns[pass] === undefined ? listed.length : batch.count;
       cursor = next.cursor;
       if (cursor === undefined && pass === "filtered") pass = "rest";
       else isOver = cursor === undefined;

@@ -6,6 +6,7 @@ import { startMongodb, tellMongodb } from "../../../../dev/servers/neighbours/mo
 import { type OwnNeighbour, startOwn } from "../../../../dev/servers/neighbours/neighbour";
 import { child, root } from "../../../../src/core/address";
 import { mongodb } from "../../../../src/systems/mongodb/system";
+import { withCount } from "../../../support/count";
 import { eventually } from "../../../support/eventually";
 import { NEVER, openSystem, say, using } from "../../../support/session";
 import { describeMongodb, MEMBER } from "../own-server";
@@ -84,6 +85,11 @@ describeMongodb("an export of documents that other clients write to", () => {
 
   it("has a gap if it reads a secondary that lags, and none once that has caught up", async () => {
     const [preferring, direct] = [`${hosts[0]}/?readPreference=secondary`, `${hosts[1]}/?directConnection=true`];
+    const countAt = (place: string) =>
+      withCount([{ system: "mongodb", url: `mongodb://${place}` }], async (count) => {
+        const { total, complete } = await count(`mongodb/${db.databaseName}/orders`, {});
+        return [total, complete];
+      });
     await collection("orders").insertOne({ n: 1 }, REPLICATED);
     await tellMongodb(servers[1]?.port ?? 0, "admin", { fsync: 1, lock: true });
     try {
@@ -92,11 +98,14 @@ describeMongodb("an export of documents that other clients write to", () => {
       assert.deepEqual(numbers, [1]);
       assert.match(gaps.join(), /lags behind the primary/);
       assert.match((await exportFrom(direct, "orders")).gaps.join(), /is a secondary/);
+      assert.deepEqual(await countAt(preferring), [1, false]);
+      assert.deepEqual(await countAt(direct), [1, false]);
     } finally {
       await tellMongodb(servers[1]?.port ?? 0, "admin", { fsyncUnlock: 1 });
     }
     await eventually(async () =>
       assert.deepEqual(await exportFrom(preferring, "orders"), { numbers: [1, 2], gaps: [] }),
     );
+    assert.deepEqual(await countAt(preferring), [2, true]);
   });
 });

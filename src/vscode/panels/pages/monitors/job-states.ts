@@ -15,6 +15,7 @@ export const STATE_LABELS: Readonly<Record<JobState, Text>> = {
 export function formatJobCount(queue: JobFigures, state: JobState): Text {
   const jobs = queue[state];
   if (jobs === undefined) return text("unknown");
-  if (state === "waiting" && queue.mayIncludeDelayed) return text("≤ {0}", count(jobs));
+  const mayIncludeRetrying = state === "delayed" && jobs > 0 && queue.retrying === undefined;
+  if (mayIncludeRetrying || (state === "waiting" && queue.mayIncludeDelayed)) return text("≤ {0}", count(jobs));
   return state === "waiting" && queue.mayLackOverdue ? text("≥ {0}", count(jobs)) : count(jobs);
 }
