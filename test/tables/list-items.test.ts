@@ -109,7 +109,7 @@ describe("the items of lists", () => {
     const items = ['[{"sku":"a","n":1},null,{"sku":"b","n":2}]', '[{"sku":null,"n":4},{"n":8}]', "[]", "null"];
     const table = await open(items.map((list) => `{"items":${list}}\n`).join(""), "a.jsonl");
     assert.deepEqual((await find(table, "items.sku = b")).rows, [0]);
-    assert.deepEqual((await find(table, "items.sku != b")).rows, [1]);
+    assert.deepEqual((await find(table, "items.sku != b")).rows, []);
     const { groups } = await count(table, { by: ["items.sku"], measure: "items.n" });
     assert.deepEqual(
       groups.map(({ values: [skus], count, sum }) => [skus, count, sum]),

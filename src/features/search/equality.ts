@@ -28,7 +28,7 @@ import {
   type Reading,
 } from "./readings";
 import { UncomparedValues } from "./uncompared";
-import { unwrap } from "./unwrap";
+import { hasObjectType, unwrap } from "./unwrap";
 import { excerpt, writtenValue } from "./words";
 import { readObjectContent } from "./wrapped-objects";
 
@@ -155,6 +155,7 @@ class EqualityTest {
     if (content !== undefined) return this.testReadings({ wrapped, value: content, written: writtenValue(content) });
     // The items of a list follow it.
     if (this.takesAny || this.isWhole || object.size === 0 || readPhpList(object)) return undefined;
+    if (hasObjectType(wrapped) || this.wanted.operand.text === "") return undefined;
     const { spellings } = this.wanted;
     if (!spellings || spellings.some((one) => written.includes(one))) return this.incomparable;
     if (this.wantsNumber) this.uncompared.noteSkipped(wrapped);

@@ -17,7 +17,7 @@ import { respellScore } from "./forms/redis-score";
 import { readPhpList } from "./members";
 import { incomparableWith, type Operand } from "./readings";
 import { UncomparedValues } from "./uncompared";
-import { typeOf, unwrap } from "./unwrap";
+import { hasObjectType, typeOf, unwrap } from "./unwrap";
 import { writtenValue } from "./words";
 import { readObjectContent } from "./wrapped-objects";
 
@@ -133,7 +133,7 @@ class OrderTest {
     if (byType !== undefined) return byType;
     if (typeof value === "object" && (Array.isArray(value) || readPhpList(value))) return undefined;
     const actual = value instanceof Map ? readObjectContent(value) : writtenValue(value);
-    if (actual === undefined) return this.skipOtherKind();
+    if (actual === undefined) return hasObjectType(wrapped) ? undefined : this.skipOtherKind();
     return (
       this.testDigits(actual) ??
       this.testTime(actual) ??

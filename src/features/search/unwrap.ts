@@ -7,6 +7,11 @@ import { openWrapper } from "./wrappers";
 const MAX_WRAPPERS = 4;
 /** Extended JSON gives these types the content 1 or true, which they do not stand for. */
 const WITHOUT_CONTENT: ReadonlySet<string> = new Set(["$minKey", "$maxKey", "$undefined"]);
+/** The types of Extended JSON that are written as objects, and stand for no number, time or text. */
+const OBJECT_TYPES = [...WITHOUT_CONTENT, "$binary", "$regularExpression", "$timestamp", "$dbPointer"];
+
+export const hasObjectType = (value: Decoded): boolean =>
+  value instanceof Map && value.size === 1 && OBJECT_TYPES.some((name) => value.has(name));
 
 /** Removes the wrappers around a scalar, so that a date or number is compared by its content, also in Extended JSON. */
 export function unwrap(value: Decoded, left = MAX_WRAPPERS): Decoded {
