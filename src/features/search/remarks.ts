@@ -94,7 +94,7 @@ export function trackRemarks(
   };
 }
 
-const foldName = (name: string): string => name.toLowerCase().replace(/\s|(?<=.)[-_]/g, "");
+export const foldName = (name: string): string => name.toLowerCase().replace(/\s|(?<=.)[-_]/g, "");
 
 /** Whether two names differ, but only in case and separators: `userId`, `user_id`. */
 export const isRespelled = (one: string, other: string): boolean => one !== other && foldName(one) === foldName(other);
