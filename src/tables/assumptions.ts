@@ -6,10 +6,11 @@ import type { Table } from "../decoders/table";
 import type { CountQuery } from "../features/count/counter";
 import { parseField } from "../features/search/fields";
 import { compileQuery } from "../features/search/filter";
-import { isRespelled, joinHints, selectRemarks, type UsedColumn } from "../features/search/remarks";
+import { foldName, joinHints, selectRemarks, type UsedColumn } from "../features/search/remarks";
 import { listColumnNames, locateCounted } from "./column-names";
 
 type RemarkedTable = Pick<Table, "columns" | "decimal" | "listRemarks">;
+type TypedColumn = UsedColumn & { readonly type?: string };
 type Query = SearchQuery & Partial<CountQuery>;
 
 /**
@@ -24,9 +25,10 @@ export function explainAssumptions(
 ): Text | undefined {
   const used = listUsedColumns(table, query, others);
   const remarks = table.listRemarks?.().filter(({ isGap }) => !isGap) ?? [];
+  const bySpelling = Map.groupBy(used.length > 0 ? listColumnNames(table) : [], foldName);
   return joinHints([
-    ...used.map(({ name }) => explainNamesake(name, listColumnNames(table))),
-    ...used.map((column) => explainDurationUnit(table, column)),
+    ...used.map(({ name }) => explainNamesake(name, bySpelling.get(foldName(name)) ?? [])),
+    ...used.map(explainDurationUnit),
     ...selectRemarks(remarks, used, table.decimal),
   ]);
 }
@@ -66,25 +68,24 @@ function listUsedColumns(
   table: RemarkedTable,
   { by = [], measure, ...conditions }: Query,
   others: readonly UsedColumn[],
-): readonly UsedColumn[] {
+): readonly TypedColumn[] {
   const names = listColumnNames(table);
+  const indexes = new Map(names.map((name, index) => [name, index]));
   const { fields } = compileQuery(conditions, [], (name) => ({ ...parseField(name), name }));
   const counted: UsedColumn[] = [
     ...by.map((name) => ({ name })),
     ...(measure === undefined ? [] : [{ name: measure, asNumber: "" }]),
   ];
   return [...fields, ...counted, ...others].flatMap(({ name = "", asNumber }) => {
-    const column = locateCounted(name, names)?.column;
+    const column = indexes.get(name) ?? locateCounted(name, names)?.column;
+    const type = table.columns[column ?? -1]?.type;
     // Even the form of its numbers is part of a masked column.
-    return column === undefined || table.columns[column]?.type === "masked"
-      ? []
-      : { name: names[column] ?? "", asNumber };
+    return column === undefined || type === "masked" ? [] : { name: names[column] ?? "", asNumber, type };
   });
 }
 
 /** Names the unit of pandas' durations, which are plain numbers: `took < 60` may have meant seconds. */
-function explainDurationUnit(table: RemarkedTable, { name, asNumber }: UsedColumn): Text | undefined {
-  const type = table.columns[listColumnNames(table).indexOf(name)]?.type ?? "";
+function explainDurationUnit({ name, asNumber, type = "" }: TypedColumn): Text | undefined {
   const unit = asNumber === undefined ? undefined : /^duration\[(\w+)\]$/.exec(type)?.[1];
   return unit === undefined ? undefined : text("The durations in “{0}” are numbers in the unit {1}.", name, unit);
 }
@@ -93,7 +94,7 @@ function explainDurationUnit(table: RemarkedTable, { name, asNumber }: UsedColum
  * Points out a column with nearly the same name. Files and JSON lines may spell one column in several ways, which Spark
  * and Hive take for the same.
  */
-function explainNamesake(name: string, names: readonly string[]): Text | undefined {
-  const other = names.find((one) => isRespelled(one, name));
+function explainNamesake(name: string, spellings: readonly string[]): Text | undefined {
+  const other = spellings.find((one) => one !== name);
   return other === undefined ? undefined : text("“{0}” does not include the separate column “{1}”.", name, other);
 }
