@@ -55,7 +55,7 @@ export function shownOptions(table: Table): readonly ShownOption[] {
   if (!textOptions?.detected) return [];
   const chosen = optionValues(textOptions);
   const used = optionValues(textOptions.detected);
-  const openEscape = used.quote === "none" ? NONE : text("Detected per Row");
+  const openEscape = used.quote === "none" ? NONE : valueTitle("escape", "double");
   return OPTION_NAMES.filter((name) => isCsv(table) || name === "encoding").map((name) => ({
     name,
     value: used[name] === undefined ? openEscape : valueTitle(name, used[name]),

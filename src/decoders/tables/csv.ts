@@ -7,8 +7,9 @@ import { type Text, text } from "../../core/text";
 import { readAs } from "../../core/wording/advice";
 import { type ByteSource, type Column, type Row, rowPage, type Table, type TextOptions } from "../table";
 import { suggestCsv } from "../text-options";
+import { EscapeTracker, lookAheadForEscaping } from "./text/csv-escapes";
 import { type CsvLayout, detectLayout } from "./text/csv-layout";
-import { endOfRecord, splitRecord } from "./text/csv-records";
+import { type Marks, splitRecord } from "./text/csv-records";
 import { CsvRemarks } from "./text/csv-remarks";
 import { isScannable, scanCsv } from "./text/csv-scan";
 import { confirmLayout } from "./text/csv-sibling";
@@ -29,16 +30,20 @@ export async function openCsv(
   name = "",
 ): Promise<Table> {
   const file = await openText(source, options, signal);
-  const layout = confirmLayout(file, options, name) ?? detectLayout(file, options, name);
+  const sampled = confirmLayout(file, options, name) ?? detectLayout(file, options, name);
+  const escaping = await lookAheadForEscaping(file, sampled.begin, sampled.marks, signal);
+  const layout = escaping ? detectLayout(file, { ...options, escaping, quote: sampled.marks.quote }, name) : sampled;
   let columns = buildColumns(layout, layout.maxWidth);
   const isBlank = createBlankTest(layout.marks.delimiter);
   const remarks = new CsvRemarks(layout, options);
-  const findEnd = endOfRecord(layout.marks);
+  const escapes = new EscapeTracker(layout.marks, options);
+  const { findEnd } = escapes;
   const records = new TextRows(file, layout.begin, {
     findEnd,
     isFiller: isBlank,
     toRow: (record, warn) => {
-      const row = parseRow(withoutBreak(record, isBlank), layout, warn);
+      escapes.inspectRecord(record);
+      const row = parseRow(withoutBreak(record, isBlank), escapes.marks, layout, warn);
       remarks.checkMerged(row, warn);
       if (row.length > columns.length) columns = buildColumns(layout, row.length);
       return row;
@@ -61,7 +66,7 @@ export async function openCsv(
     readAs(suggestCsv(options, { header: `${layout.detected.headerLine}` })),
   );
   const gaps = layout.skipsTitles ? [gap(titles), ...headerGaps] : headerGaps;
-  const csv = { file, layout, records, remarks, gaps, width: () => columns.length };
+  const csv = { file, layout, escapes, records, remarks, gaps, width: () => columns.length };
   return {
     format: ["csv"],
     get columns() {
@@ -85,8 +90,7 @@ export async function openCsv(
 }
 
 /** The cells of a record as text, or as bytes if they are not valid text. */
-function parseRow(record: Buffer, layout: CsvLayout, warn: (why: Text) => void): Row {
-  const { marks } = layout;
+function parseRow(record: Buffer, marks: Marks, layout: CsvLayout, warn: (why: Text) => void): Row {
   const isText = isUtf8(record);
   // In Latin-1, each character stands for one byte.
   const { cells, malformed, isOpen } = isText

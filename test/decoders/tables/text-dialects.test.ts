@@ -2,12 +2,14 @@ import assert from "node:assert/strict";
 import { constants, gzipSync } from "node:zlib";
 import * as fc from "fast-check";
 import { coverageWarning } from "../../../src/core/coverage";
+import type { Failure } from "../../../src/core/failure";
 import { english, render } from "../../../src/core/text";
 import { openTable } from "../../../src/decoders/open-table";
 import { parseChain } from "../../../src/decoders/rule";
 import { bytesSource, type Table } from "../../../src/decoders/table";
 import { openDirectory } from "../../../src/decoders/tables/directory";
 import { tableFormats } from "../../../src/observer/tables/table-rule";
+import { countTable } from "../../tables/count-table";
 
 const { signal } = new AbortController();
 const open = (content: string | Uint8Array, rule?: string, name = "data") =>
@@ -61,13 +63,41 @@ describe("text tables", () => {
     });
 
   it("handles escapes and extra cells that first appear after the sample", async () => {
-    const table = await open(`${FILLER}2,"a \\"b\\", c",z\n3,"D:\\",z\n4,"5\\"",z,extra\n`);
+    const table = await open(`${FILLER}2,"a \\"b\\", c",z\n3,"D:\\\\",z\n4,"5\\"",z,extra\n`);
     const { names, rows, warning } = await contentOf(table, 8_000);
     assert.deepEqual(
       rows.map((row) => row.join("·")),
       ['2·a "b", c·z', "3·D:\\·z", '4·5"·z·extra'],
     );
     assert.deepEqual([names, warning], ["n,text,more,4", ""]);
+  });
+
+  describe("with backslashes before the first escaped quote", () => {
+    const PATH = '1,"C:\\\\tmp,a"\n';
+    const PROOF = '2,"27\\" screen"';
+    const filler = (rows: number) => `0,${"x".repeat(99)}\n`.repeat(rows);
+    const readPaths = async (content: string) =>
+      (await (await open(`n,s\n${content}`)).rows(0, 10_000, signal)).rows.flatMap(([n, s]) => (n === "0" ? [] : s));
+
+    for (const [where, content] of Object.entries({
+      "in the sample": PATH + filler(298) + PROOF,
+      "behind the sample": PATH + filler(5_000) + PROOF,
+      "both behind the sample": `${filler(5_000)}${PATH}${PROOF}\n`,
+    }))
+      it(`reads all rows in one way: ${where}`, async () =>
+        assert.deepEqual(await readPaths(content), ["C:\\tmp,a", '27" screen']));
+
+    it("keeps RFC 4180 without a proof, or after one for it", async () => {
+      assert.deepEqual(await readPaths(PATH + filler(5_000)), ["C:\\\\tmp,a"]);
+      assert.deepEqual(await readPaths(`${filler(5_000)}3,"D:\\"\n${PATH}`), ["D:\\", "C:\\\\tmp,a"]);
+    });
+
+    it("refuses a proof that comes too late, in pages and in a scan", async () => {
+      const content = `${PATH}${filler(90_000)}${PROOF}\n${filler(1)}`;
+      const isRefusal = ({ fix }: Failure) => /csv\(escape=backslash\)/.test(render(fix ?? assert.fail(), english()));
+      await assert.rejects((await open(`n,s\n${content}`)).rows(90_000, 3, signal), isRefusal);
+      await assert.rejects(countTable(await open(`n,s\n${content}`)), isRefusal);
+    });
   });
 
   it("warns of invalid bytes and unclosed quotes", async () => {

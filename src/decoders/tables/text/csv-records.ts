@@ -1,14 +1,14 @@
 import { count, text } from "../../../core/text";
 import { LimitError } from "../../budget";
 import type { Escaping } from "../../table";
-import { type FindEnd, withoutBreak } from "./text-rows";
+import type { FindEnd } from "./text-rows";
 
 /** The characters that structure a file. */
 export interface Marks {
   readonly delimiter: string;
   /** one ASCII character; empty if cells are never quoted */
   readonly quote: string;
-  /** undefined: decided for each record, since the first escaped quote may be anywhere in a file */
+  /** undefined: nothing has proved it yet, so it is "double" */
   readonly escaping?: Escaping;
   readonly lineBreak: number;
 }
@@ -34,17 +34,7 @@ const MAX_CELLS = 500_000;
 export function endOfRecord(marks: Marks): FindEnd {
   const { quote, escaping, lineBreak } = marks;
   if (quote === "") return (bytes, from) => bytes.indexOf(lineBreak, from) + 1 || -1;
-  if (escaping) return endOfQuoted(marks, escaping);
-  const ends = { double: endOfQuoted(marks, "double"), backslash: endOfQuoted(marks, "backslash") };
-  const nextEscape = finder(`\\${quote}`);
-  return (bytes, from) => {
-    const end = ends.double(bytes, from);
-    const escaped = nextEscape(bytes, from);
-    if (escaped >= (end < 0 ? bytes.length : end)) return end;
-    const line = bytes.indexOf(lineBreak, escaped);
-    if (line < 0) return -1;
-    return ends[detectEscaping(withoutBreak(bytes.subarray(from, line)).toString(), marks)](bytes, from);
-  };
+  return endOfQuoted(marks, escaping ?? "double");
 }
 
 function endOfQuoted(marks: Marks, escaping: Escaping): FindEnd {
@@ -102,23 +92,9 @@ function isEscaped(bytes: Buffer, at: number): boolean {
 /** How far a record is from what a CSV writer produces. An open quote counts less: the next line may close it. */
 export const countFaults = ({ malformed, stray, isOpen }: Cells): number => 2 * (malformed + stray) + Number(isOpen);
 
-/**
- * Tells Spark's `"27\" screen"` from RFC 4180's `"C:\tmp\"`. Looks no further than the line of the first `\"`, because
- * the end of the record depends on the result.
- */
-function detectEscaping(record: string, marks: Marks): Escaping {
-  const escaped = record.indexOf(`\\${marks.quote}`);
-  if (escaped < 0) return "double";
-  const end = record.indexOf(String.fromCharCode(marks.lineBreak), escaped);
-  const start = end < 0 ? record : record.slice(0, record[end - 1] === "\r" ? end - 1 : end);
-  const faults = (escaping: Escaping) => countFaults(splitQuoted(start, marks, escaping));
-  return faults("backslash") < faults("double") ? "backslash" : "double";
-}
-
 export function splitRecord(record: string, marks: Marks): Cells {
   const { delimiter, quote, escaping } = marks;
-  if (quote !== "" && record.includes(quote))
-    return splitQuoted(record, marks, escaping ?? detectEscaping(record, marks));
+  if (quote !== "" && record.includes(quote)) return splitQuoted(record, marks, escaping ?? "double");
   const cells =
     quote === "" && escaping === "backslash"
       ? splitEscaped(record, delimiter)

@@ -3,8 +3,9 @@ import { gap, mergeGaps } from "../../../core/coverage";
 import type { Batch, ScanRequest, Values, Vector } from "../../column-scan";
 import type { Arrays } from "../../scratch";
 import type { Row } from "../../table";
+import type { EscapeTracker } from "./csv-escapes";
 import type { CsvLayout } from "./csv-layout";
-import { BACKSLASH, endOfRecord, finder } from "./csv-records";
+import { finder } from "./csv-records";
 import type { CsvRemarks } from "./csv-remarks";
 import { CellRanges, CsvSplitter } from "./csv-splitter";
 import { HIVE_DELIMITER, HIVE_SEPARATORS } from "./hive-cells";
@@ -15,6 +16,7 @@ const MAX_BATCH_CELLS = 256 * 1024;
 
 export interface CsvFile extends ScannedText {
   readonly layout: CsvLayout;
+  readonly escapes: EscapeTracker;
   readonly remarks: CsvRemarks;
   /** what every page of the table reports */
   readonly gaps: readonly Gap[];
@@ -37,16 +39,15 @@ interface Records extends SplitRecords {
 }
 
 /** The bytes that have a meaning which the splitter does not know. */
-function listSpecialBytes({ marks: { delimiter, quote, escaping } }: CsvLayout): readonly (number | string)[] {
-  const escapes = escaping === "backslash" ? [BACKSLASH] : escaping || quote === "" ? [] : [`\\${quote}`];
-  return delimiter === HIVE_DELIMITER ? [...escapes, ...HIVE_SEPARATORS] : escapes;
-}
+const listSpecialBytes = ({ layout, escapes }: CsvFile): readonly (number | string)[] => [
+  ...escapes.listSpecial(),
+  ...(layout.marks.delimiter === HIVE_DELIMITER ? HIVE_SEPARATORS : []),
+];
 
 class CsvBlock implements TextBlock<Records> {
   position = 0;
   private readonly columns: readonly number[];
   private readonly splitter: CsvSplitter;
-  private readonly findEnd;
   private readonly specialFinders;
   private nextSpecial = -1;
   private readonly hasInvalidText: boolean;
@@ -66,8 +67,7 @@ class CsvBlock implements TextBlock<Records> {
       csv.width(),
       csv.layout.width,
     );
-    this.findEnd = endOfRecord(marks);
-    this.specialFinders = listSpecialBytes(csv.layout).map(finder);
+    this.specialFinders = listSpecialBytes(csv).map(finder);
     this.hasInvalidText = this.isInvalid(0, bytes.lastIndexOf(marks.lineBreak) + 1);
   }
 
@@ -88,7 +88,7 @@ class CsvBlock implements TextBlock<Records> {
         remarks.mayBeOdd(this.bytes, start, end, splitter.lastWidth) ||
         (this.hasInvalidText && this.isInvalid(start, end))
       ) {
-        end = this.findEnd(this.bytes, start);
+        end = this.csv.escapes.findEnd(this.bytes, start);
         if (end < 0) break;
         cells.clear(count, 0, start);
         unusual.push(count);
