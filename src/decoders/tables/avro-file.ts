@@ -11,6 +11,7 @@ import { type AdjustTime, compileAvro } from "../schemas/avro";
 import { listPlainFields, type ReadAvro } from "../schemas/avro-layout";
 import type { ByteSource, Column, Table } from "../table";
 import { AvroBlocks, type Decompress, type ReadRow, SYNC_BYTES } from "./avro/blocks";
+import { readHiveTimes, toClockTimes } from "./avro/hive-times";
 import { scanAvro } from "./avro/scan";
 import { Window } from "./blocks";
 import { isKnownZone, rebaseDay, rebaseInstant, sparkLegacyZone } from "./calendar";
@@ -52,9 +53,11 @@ interface Header {
 export async function openAvroFile(source: ByteSource, signal: AbortSignal): Promise<Table> {
   const window = new Window(source, MAX_REQUEST_BYTES);
   const header = await readHeader(window, signal);
-  const schema: unknown = parseSchema(header.schema);
+  const written: unknown = parseSchema(header.schema);
   const zone = sparkLegacyZone(header.metadata, "DateTime");
-  const read = compileAvro(schema, new Map(), zone === undefined ? undefined : rebaseTimes(zone));
+  const hive = readHiveTimes(header.metadata, header.schema);
+  const schema = hive ? parseSchema(header.schema, toClockTimes) : written;
+  const read = compileAvro(schema, new Map(), hive ?? (zone === undefined ? undefined : rebaseTimes(zone)));
   const decompress = CODECS.get(header.codec);
   if (!decompress) throw new DecodeError(text("It is compressed with {0}, which is not supported.", header.codec));
   const columns = buildColumns(schema);
@@ -64,13 +67,14 @@ export async function openAvroFile(source: ByteSource, signal: AbortSignal): Pro
     format: ["avro"],
     storedFields: () => avroFields(schema),
     columns: columns ?? [{ name: "value", type: typeText(schema) }],
-    schema: { text: JSON.stringify(schema, undefined, 2), language: "json" },
+    schema: { text: JSON.stringify(written, undefined, 2), language: "json" },
     facts: [{ label: text("Compression"), value: verbatim(header.codec === "null" ? "none" : header.codec) }],
     get total() {
       return blocks.index.total;
     },
     rows: (...asked) => blocks.index.rows(...asked),
-    scan: fields && isKnownZone(zone) ? (request, stop) => scanAvro(blocks, fields, request, stop) : undefined,
+    // A scan compares times by their stored numbers.
+    scan: fields && !hive && isKnownZone(zone) ? (request, stop) => scanAvro(blocks, fields, request, stop) : undefined,
   };
 }
 
@@ -108,9 +112,9 @@ function readMetadata(reader: Reader): ReadonlyMap<string, string> {
   return new Map([...entries].map(([name, value]) => [String(name), Buffer.from(value).toString()]));
 }
 
-function parseSchema(json: string): unknown {
+function parseSchema(json: string, revive?: (name: string, value: unknown) => unknown): unknown {
   try {
-    return JSON.parse(json);
+    return JSON.parse(json, revive);
   } catch {
     throw new DecodeError(text("This is not an Avro schema: {0}", json.slice(0, 60)));
   }

@@ -9,6 +9,7 @@ import { bytesSource, type Table } from "../../../src/decoders/table";
 import { openAvroFile } from "../../../src/decoders/tables/avro-file";
 import { openOrc } from "../../../src/decoders/tables/orc/orc";
 import { openSequenceFile } from "../../../src/decoders/tables/sequence-file";
+import { countTable } from "../../tables/count-table";
 import { spoiled } from "../spoiled";
 import { expectedRows, tableBytes, written } from "./files";
 
@@ -134,5 +135,13 @@ describe("large rows of a few packed bytes", () => {
     assert.equal(first.end, false);
     const rest = await table.rows(first.rows.length, 1_000, signal);
     assert.deepEqual([first.rows.length + rest.rows.length, rest.end], [rows, true]);
+  });
+});
+
+describe("an Avro file of Hive", () => {
+  it("has the clock times of its writer's zone", async () => {
+    const table = await openAvroFile(bytesSource(tableBytes("hive-zone.avro")), signal);
+    assert.deepEqual((await table.rows(0, 9, signal)).rows, [["2026-01-15T12:00:00"], ["2026-07-15T12:00:00"]]);
+    assert.equal((await countTable(table, "at = 2026-07-15T12:00")).answer.count, 1);
   });
 });
