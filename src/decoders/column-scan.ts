@@ -56,7 +56,10 @@ export interface Batch {
   readonly gaps: readonly Gap[];
   /** Whether a row was read whole, in formats that can tell despite `gaps`. If a batch of JSON lacks it, all rows were. */
   readonly isIntact?: (at: number) => boolean;
-  /** All cells of a row, by its position in the batch. Only formats that store rows together have it. */
+  /**
+   * All cells of a row, by its position in the batch.
+   * Only formats that store rows together have it. The row may have holes: see `sparse-rows.ts`.
+   */
   row?(at: number): readonly (Decoded | undefined)[];
 }
 

@@ -10,6 +10,7 @@ import { gap } from "../core/coverage";
 import { inSlices, TimeSlice } from "../core/deadline";
 import type { Text } from "../core/text";
 import type { Decoded } from "../core/values/decoded";
+import { fillHoles } from "../decoders/sparse-rows";
 import type { Row, Table } from "../decoders/table";
 import { BatchSorter } from "./columns/batch-sorter";
 import { type BatchRequest, pickRows, readBatches, requestPaths, type TableBatch } from "./read-batches";
@@ -95,7 +96,7 @@ export async function* readAllMatches(
     const { rows, undecided } = await selectRows(filter, batch, signal);
     const why = undecided.at(-1);
     report(why ? [...batch.gaps, gap(why, { count: undecided.length, unit: "rows" })] : batch.gaps);
-    if (batch.row) for (const at of rows) yield batch.row(at);
+    if (batch.row) for (const at of rows) yield fillHoles(batch.row(at));
     else
       yield* pickRows(
         table,
@@ -139,7 +140,7 @@ async function readMatches<Cell>(
   const indexes = Array.from(selection.rows, (at) => batch.first + at);
   const rows: FoundRow<Cell>[] = [];
   const gaps = [...batch.gaps];
-  const add = (row: Row) => rows.push({ index: indexes[rows.length] as number, cells: row.map(formatCell) });
+  const add = (row: Row) => rows.push({ index: indexes[rows.length] as number, cells: fillHoles(row).map(formatCell) });
   if (batch.row) for (const at of selection.rows) add(batch.row(at));
   else for await (const row of pickRows(table, indexes, (more) => gaps.push(...more), signal)) add(row);
   return { rows, gaps };
@@ -151,7 +152,7 @@ async function* findSorted<Cell>(
   { column, descending }: RowOrder,
   signal: AbortSignal,
 ): RowSteps<Cell> {
-  const formatRow = (row: Row) => JSON.stringify(row.map(formatCell));
+  const formatRow = (row: Row) => JSON.stringify(fillHoles(row).map(formatCell));
   const top = new TopRows(descending, { rows: limit, characters: MAX_CHARACTERS }, after);
   const sorter = new BatchSorter(table, column, top, formatRow);
   let matched = 0;

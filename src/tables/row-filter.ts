@@ -8,6 +8,7 @@ import { formatValue } from "../core/values/format-value";
 import { isNotJsonRow } from "../core/values/not-json";
 import { findDecimalMark } from "../core/values/number-format";
 import type { PartitionCells, PartitionFilter } from "../decoders/column-scan";
+import { listItems } from "../decoders/sparse-rows";
 import { findRowShape, type Row, type Table } from "../decoders/table";
 import { findFixedText } from "../features/search/cell-text";
 import { classifyColumnInput, explainUnknownColumn } from "../features/search/column-input";
@@ -95,7 +96,7 @@ export function textFilter(input: string, hint?: Text): RowFilter {
   const matches = matcher(input);
   if (/^\**$/.test(input.trim())) return { ...ALL_ROWS, hint };
   const fixed = findFixedText(input);
-  const test = (row: Row) => row.some((value) => matches(formatValue(value)));
+  const test = (row: Row) => listItems(row).some((value) => matches(formatValue(value)));
   return {
     kind: "text",
     hint,

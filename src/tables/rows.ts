@@ -1,6 +1,7 @@
 import { gap } from "../core/coverage";
 import type { Decoded } from "../core/values/decoded";
 import { DecodeError } from "../decoders/budget";
+import { listIndexes } from "../decoders/sparse-rows";
 import { type Column, type Rows, rowPage, type Table } from "../decoders/table";
 
 /**
@@ -9,7 +10,8 @@ import { type Column, type Rows, rowPage, type Table } from "../decoders/table";
  */
 export function toNamedRow({ columns }: Pick<Table, "columns">, row: readonly (Decoded | undefined)[]) {
   const named = new Map<string, Decoded>();
-  for (let index = 0; index < columns.length; index++) {
+  for (const index of listIndexes(row)) {
+    if (index >= columns.length) break;
     const { name } = columns[index] as Column;
     const value = row[index];
     if (value !== undefined) named.set(named.has(name) ? `${name} (${index + 1})` : name, value);

@@ -2,12 +2,12 @@ import { utf8 } from "../../core/bytes";
 import { gap } from "../../core/coverage";
 import { type Text, text } from "../../core/text";
 import { type Decoded, Tagged } from "../../core/values/decoded";
-import { isNotJson, NOT_JSON } from "../../core/values/not-json";
+import { NOT_JSON } from "../../core/values/not-json";
 import { DecodeError, LimitError } from "../budget";
 import { type ByteSource, type Row, rowPage, type Table, type TextOptions } from "../table";
 import { parseNonFiniteJson } from "../values/json";
 import { listEncodingRemarks } from "./text/encoding";
-import { JsonColumns } from "./text/json-columns";
+import { isNotJsonLine, JsonColumns } from "./text/json-columns";
 import { jsonRecords } from "./text/json-records";
 import { scanJsonLines } from "./text/json-scan";
 import { OddRows } from "./text/odd-rows";
@@ -34,7 +34,7 @@ export async function openJsonLines(
   const fields = new JsonColumns();
   const odd = new OddRows();
   const syntax = jsonRecords(file);
-  const inspect = (row: Row, index: number) => odd.add(row.some(isNotJson) ? "notJson" : undefined, index);
+  const inspect = (row: Row, index: number) => odd.add(isNotJsonLine(row) ? "notJson" : undefined, index);
   const records = new TextRows(file, syntax.begin, {
     ...syntax,
     toRow: (record, warn) => fields.toRow(readJsonRecord(syntax.extractContent(record), warn)),

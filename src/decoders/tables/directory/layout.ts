@@ -13,7 +13,7 @@ export interface Layout {
   readonly remarks?: readonly TableRemark[];
   /** The file as this layout reads it. Absent: as it is read alone. */
   adopt?(file: Table): Table;
-  /** One source for each of `columns`, which the file may add to. */
+  /** The sources of `columns`, which the file may add to. Those that it lacks may be holes: see `sparse-rows.ts`. */
   bind(file: Table, part: Part): readonly CellSource[];
   /** The cells of these columns that are known without listing or opening the part. */
   findPartitionCells(part: Part, columns: readonly number[]): PartitionCells;
@@ -25,6 +25,9 @@ export type Convert = (stored: Decoded) => Decoded;
 export type CellSource =
   | { readonly index: number; readonly convert?: Convert; readonly findLeaf?: (path: string) => LeafSource | undefined }
   | { readonly value: Decoded | undefined };
+
+/** The source of a column that a file lacks. */
+export const ABSENT: CellSource = { value: undefined };
 
 /** Where a file has a leaf of a struct that is converted. */
 export interface LeafSource {

@@ -2,19 +2,27 @@ import type { Fact } from "../../../core/contract/fact";
 import { count, text, verbatim } from "../../../core/text";
 import type { Decoded } from "../../../core/values/decoded";
 import type { PartitionCells } from "../../column-scan";
+import { DENSE_LENGTH, setItem } from "../../sparse-rows";
 import type { Column, Table } from "../../table";
 import type { Part } from "../parts";
 import { convertDurations } from "./duration-units";
-import type { CellSource, Layout } from "./layout";
+import { ABSENT, type CellSource, type Layout } from "./layout";
 
 /** The columns of a directory without a schema: those of its files, merged by name, and the keys of its folders. */
 export class MergedLayout implements Layout {
-  columns: readonly Column[] = [];
-  /** each column as its first file has it, by its identity */
-  private readonly known = new Map<string, Column>();
+  /** each column as its first file has it, and its index, by its identity */
+  private readonly known = new Map<string, { readonly column: Column; readonly index: number }>();
+  private readonly labelled: Column[] = [];
+  private listed: readonly Column[] = [];
   private first: { readonly file: Table; readonly path: string } | undefined;
   /** paths of files whose columns are not those of the first */
   private readonly others = new Set<string>();
+
+  /** The same list until a file adds a column. */
+  get columns(): readonly Column[] {
+    if (this.listed.length < this.labelled.length) this.listed = this.labelled.slice();
+    return this.listed;
+  }
 
   get schema() {
     return this.first?.file.schema;
@@ -31,36 +39,35 @@ export class MergedLayout implements Layout {
   findPartitionCells({ keys }: Part, columns: readonly number[]): PartitionCells {
     const cells = new Map<number, Decoded>();
     for (const [key, value] of keys) {
-      const column = this.columns.findIndex(({ name }) => name === key);
+      const column = this.known.get(`1 ${key}`)?.index ?? -1;
       if (columns.includes(column)) cells.set(column, value);
     }
     return cells;
   }
 
   bind(file: Table, { keys, path }: Part): readonly CellSource[] {
-    const sources = new Map<string, CellSource>();
+    const sources: CellSource[] = [];
     const occurrences = new Map<string, number>();
-    const added: Column[] = [];
     const add = (column: Column, source: CellSource): void => {
       // A header may repeat a name.
       const occurrence = (occurrences.get(column.name) ?? 0) + 1;
       occurrences.set(column.name, occurrence);
       const identity = `${occurrence} ${column.name}`;
-      const convert = convertDurations(column, this.known.get(identity));
-      sources.set(identity, convert ? { ...source, convert } : source);
-      if (this.known.has(identity)) return;
-      added.push(labelled(column, path));
-      this.known.set(identity, column);
+      const known = this.known.get(identity);
+      const convert = convertDurations(column, known?.column);
+      const index = known?.index ?? this.labelled.push(labelled(column, path)) - 1;
+      setItem(sources, index, convert ? { ...source, convert } : source, ABSENT);
+      if (!known) this.known.set(identity, { column, index });
     };
     for (const [index, column] of file.columns.entries()) if (!keys.has(column.name)) add(column, { index });
     for (const [name, value] of keys) add({ name, type: "text" }, { value });
-    if (added.length > 0) this.columns = [...this.columns, ...added];
     this.first ??= { file, path };
     const model = this.first.file;
     // Different columns are only remarkable in formats with a schema.
     if (file.schema && !hasSameColumns(file, model) && signature(file, keys) !== signature(model, keys))
       this.others.add(path);
-    return [...this.known.keys()].map((identity) => sources.get(identity) ?? { value: undefined });
+    while (sources.length < Math.min(this.known.size, DENSE_LENGTH)) sources.push(ABSENT);
+    return sources;
   }
 }
 

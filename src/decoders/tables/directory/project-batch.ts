@@ -9,18 +9,22 @@ import {
   type Vector,
   WHOLE_CELL,
 } from "../../column-scan";
+import { listIndexes } from "../../sparse-rows";
 import { buildAbsentLeaf } from "../../struct-paths";
 import type { Row, Table } from "../../table";
-import type { CellSource, Convert, LeafSource } from "./layout";
+import { ABSENT, type CellSource, type Convert, type LeafSource } from "./layout";
 import { scanToEnd } from "./scan-file";
 
 /** A whole row of a file, with one cell for each source. */
-export const projectRow = (row: Row, sources: readonly CellSource[]): Row =>
-  sources.map((source) => {
-    if ("value" in source) return source.value;
-    const cell = row[source.index];
-    return cell !== undefined && source.convert ? source.convert(cell) : cell;
-  });
+export function projectRow(row: Row, sources: readonly CellSource[]): Row {
+  const projected: (Decoded | undefined)[] = [];
+  for (const column of listIndexes(sources)) {
+    const source = sources[column] ?? ABSENT;
+    const cell = "value" in source ? source.value : row[source.index];
+    projected[column] = cell !== undefined && "index" in source && source.convert ? source.convert(cell) : cell;
+  }
+  return projected;
+}
 
 /** Translates a scan of a directory's columns to the columns that one of its files stores. */
 export function toStoredRequest(sources: readonly CellSource[], request: ScanRequest): ScanRequest {
@@ -50,14 +54,15 @@ export async function* projectScan(
   const indexes = storedRequest.columns;
   const projections = new Map<number, Projection>();
   const project = (column: number, count: number, stored: Vector | undefined): Vector => {
-    const projection =
-      projections.get(column) ?? compileProjection(sources[column] ?? { value: undefined }, listPaths(column));
+    const projection = projections.get(column) ?? compileProjection(sources[column] ?? ABSENT, listPaths(column));
     projections.set(column, projection);
     return projection(count, stored);
   };
+  const present = [...listIndexes(sources)].filter((column) => sources[column] !== ABSENT);
   const projectSearched = (count: number, searched: readonly SearchedVector[]): readonly SearchedVector[] => [
     ...searched.filter(({ column }) => column === undefined),
-    ...sources.flatMap((source, column) => {
+    ...present.flatMap((column) => {
+      const source = sources[column] ?? ABSENT;
       const stored = "index" in source ? searched.find((vector) => vector.column === source.index) : undefined;
       return stored || "value" in source ? [{ ...project(column, count, stored), column }] : [];
     }),

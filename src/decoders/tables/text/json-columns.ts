@@ -1,5 +1,7 @@
 import { type Decoded, Tagged } from "../../../core/values/decoded";
+import { isNotJson } from "../../../core/values/not-json";
 import { KIND } from "../../json/layout";
+import { setItem } from "../../sparse-rows";
 import type { Column, Row } from "../../table";
 
 /** The column of records that are no objects. */
@@ -26,17 +28,16 @@ interface JsonColumn {
 export class JsonColumns {
   readonly known: JsonColumn[] = [];
   private readonly byName = new Map<Decoded, JsonColumn>();
+  private readonly current: Column[] = [];
   private described: readonly Column[] | undefined;
 
   /** The same list until a row adds a column or a type. */
   get columns(): readonly Column[] {
-    this.described ??= this.known.map(({ name, types }) => {
-      const type = types.join(" | ") || "null";
-      return { name, type, numeric: type === "number" };
-    });
+    this.described ??= this.current.slice();
     return this.described;
   }
 
+  /** The row may have holes: see `sparse-rows.ts`. */
   toRow(value: Decoded): Row {
     const row: (Decoded | undefined)[] = [];
     const place = (cell: Decoded, name: Decoded) => {
@@ -46,11 +47,9 @@ export class JsonColumns {
       if (type && !(column.kinds & type.kinds)) {
         column.kinds |= type.kinds;
         column.types.push(type.name);
-        this.described = undefined;
+        this.describe(column);
       }
-      // Without holes, whatever the order of the fields.
-      while (row.length < column.index) row.push(undefined);
-      row[column.index] = cell;
+      setItem(row, column.index, cell, undefined);
     };
     if (value instanceof Map) value.forEach(place);
     else place(value, VALUE);
@@ -61,10 +60,19 @@ export class JsonColumns {
     const column = { name, index: this.known.length, types: [], kinds: KIND.null };
     this.known.push(column);
     this.byName.set(name, column);
-    this.described = undefined;
+    this.describe(column);
     return column;
   }
+
+  private describe({ name, index, types }: JsonColumn): void {
+    const type = types.join(" | ") || "null";
+    this.current[index] = { name, type, numeric: type === "number" };
+    this.described = undefined;
+  }
 }
+
+/** Whether a row of `toRow` is a line that is no JSON. That is its only cell, and so the last one. */
+export const isNotJsonLine = (row: Row): boolean => isNotJson(row.at(-1));
 
 function inferType(value: Decoded) {
   if (typeof value === "string" || value instanceof Tagged) return TYPES.text;

@@ -1,12 +1,11 @@
 import { gap, mergeGaps } from "../../../core/coverage";
-import { isNotJson } from "../../../core/values/not-json";
 import { type Batch, type ScanRequest, WHOLE_CELL } from "../../column-scan";
 import { LOOSE, MAX_INPUT_BYTES, MAX_RECORDS, UNUSUAL } from "../../json/layout";
 import { compilePlan, JsonMember, type JsonPlan } from "../../json/plan";
 import { getJsonScanner, type JsonCells, type JsonScanner } from "../../json/scanner";
 import type { Arrays } from "../../scratch";
 import type { Row } from "../../table";
-import type { JsonColumns } from "./json-columns";
+import { isNotJsonLine, type JsonColumns } from "./json-columns";
 import { sliceNotes } from "./json-items";
 import { buildColumn, buildSearched, type JsonRun, keepColumnPath } from "./json-vectors";
 import { asBuffer, encodingProblem } from "./text-file";
@@ -16,7 +15,7 @@ import { type ScannedText, type SplitRecords, scanText, type TextBlock } from ".
 /** Fewer usual records between unusual ones are parsed too, since a batch of their own would cost more. */
 const MIN_RUN = 16;
 const MAX_PARSED_ROWS = 256;
-/** Beyond this, the names are data, and nearly every record has a new one. */
+/** Beyond this, the names are data, and nearly every record has a new one. Such records are parsed. */
 const MAX_COLUMNS = 4_000;
 
 export interface JsonLinesFile extends ScannedText {
@@ -56,9 +55,10 @@ export async function* scanJsonLines(
 }
 
 function planColumns({ known }: JsonColumns, request: ScanRequest): ColumnsPlan | undefined {
-  if (known.length > MAX_COLUMNS || request.columns.some((index) => !known[index])) return undefined;
+  if (request.columns.some((index) => !known[index])) return undefined;
   const root = new JsonMember();
-  for (const { name, kinds } of known) root.add(name).kinds = kinds;
+  const expected = known.length > MAX_COLUMNS ? request.columns.flatMap((index) => known[index] ?? []) : known;
+  for (const { name, kinds } of expected) root.add(name).kinds = kinds;
   const columns = request.columns.map((index) => {
     const member = root.keep(known[index]?.name ?? "");
     const paths = request.paths?.get(index) ?? WHOLE_CELL;
@@ -201,7 +201,7 @@ class JsonBlock implements TextBlock<Lines> {
       vectors: request.columns.map((column) => ({ values: { count, value: (slot) => row(slot)[column] } })),
       gaps: mergeGaps(parsed.flatMap(({ warnings }) => warnings.map((why) => gap(why)))),
       row,
-      isIntact: (at) => !row(at).some(isNotJson),
+      isIntact: (at) => !isNotJsonLine(row(at)),
     };
   }
 }

@@ -1,6 +1,7 @@
 import { gap, mergeGaps } from "../../../core/coverage";
 import { size, type Text, text } from "../../../core/text";
 import { DecodeError, LimitError } from "../../budget";
+import { fillHoles } from "../../sparse-rows";
 import { type Row, type Rows, rowPage } from "../../table";
 import { type Block, BlockRows, type Window } from "../blocks";
 import { asBuffer, encodingProblem, type TextFile } from "./text-file";
@@ -86,7 +87,8 @@ export class TextRows {
 
   private *parse(bytes: Buffer, { begins, end }: Records, from: number, limit: number): Iterable<Row> {
     for (let index = from; index < Math.min(begins.length, from + limit); index++) {
-      const { row, warnings } = this.parseRecord(bytes.subarray(begins[index], begins[index + 1] ?? end));
+      const { row: parsed, warnings } = this.parseRecord(bytes.subarray(begins[index], begins[index + 1] ?? end));
+      const row = fillHoles(parsed);
       if (warnings.length > 0) this.warnings.set(row, warnings);
       yield row;
     }

@@ -1,0 +1,79 @@
+import assert from "node:assert/strict";
+import { openTable } from "../../src/decoders/open-table";
+import { bytesSource, type Table } from "../../src/decoders/table";
+import { openDirectory } from "../../src/decoders/tables/directory";
+import { explainAssumptions } from "../../src/tables/assumptions";
+import { type FoundRow, findRows } from "../../src/tables/find-rows";
+import { readBatches } from "../../src/tables/read-batches";
+import { rowFilter } from "../../src/tables/row-filter";
+import { toNamedRow } from "../../src/tables/rows";
+import { filesOf } from "../decoders/tables/memory-files";
+import { NEVER, say } from "../support/session";
+import { countTable } from "./count-table";
+
+const listNumbers = (length: number) => Array.from({ length }, (_, at) => at);
+const openLines = (lines: readonly string[]) => openTable(bytesSource(Buffer.from(lines.join(""))), "a.jsonl", NEVER);
+
+describe("a table in which each row has a name of its own", () => {
+  const TABLES: Readonly<Record<string, readonly [rows: number, open: () => Promise<Table>]>> = {
+    "JSON lines": [6_000, () => openLines(listNumbers(6_000).map((at) => `{"id":"${at}","x${at}":"v${at}."}\n`))],
+    "a directory": [
+      600,
+      () => {
+        const files = listNumbers(600).map((at) => [`${1_000 + at}.csv`, `id,x${at}\n${at},v${at}.\n`]);
+        return openDirectory(filesOf(Object.fromEntries(files)), "/data", NEVER);
+      },
+    ],
+  };
+
+  for (const [format, [rows, open]] of Object.entries(TABLES)) {
+    it(`is scanned without a cell for every name: ${format}`, async () => {
+      let scanned = 0;
+      for await (const { count, row, searched = [] } of readBatches(
+        await open(),
+        { first: 0, columns: [0], text: "v" },
+        NEVER,
+      )) {
+        if (count === 0) continue;
+        assert.ok(Object.keys(row?.(count - 1) ?? assert.fail()).length < 300 && searched.length < 3);
+        scanned += count;
+      }
+      assert.equal(scanned, rows);
+    });
+
+    it(`is counted and searched: ${format}`, async () => {
+      assert.deepEqual((await countTable(await open())).answer, { count: rows, sum: (rows * (rows - 1)) / 2 });
+      const table = await open();
+      const last = rows - 2;
+      const query = { filter: rowFilter(`v${last}.`, table), limit: 9, formatCell: (cell?: unknown) => cell ?? "none" };
+      const hits: FoundRow<unknown>[] = [];
+      for await (const step of findRows(table, query, NEVER)) hits.push(...step.rows);
+      const [found, ...others] = hits;
+      const named = toNamedRow(table, found?.cells.map(String) ?? []);
+      assert.deepEqual(
+        [named.get("id"), named.get(`x${last}`), named.get("x400"), others],
+        [`${last}`, `v${last}.`, "none", []],
+      );
+    });
+  }
+});
+
+describe("the hints of a wide table", () => {
+  it("read each name a few times", () => {
+    let reads = 0;
+    const columns = ["userId", "user_id", ...listNumbers(1_000).map((at) => `m${at}`)].map((name) => ({
+      type: "number",
+      get name() {
+        reads++;
+        return name;
+      },
+    }));
+    const hint = explainAssumptions(
+      { columns },
+      {},
+      columns.map(({ name }) => ({ name, asNumber: "" })),
+    );
+    assert.match(say(hint ?? assert.fail()), /^“userId” does not include the separate column “user_id”/);
+    assert.ok(reads < 10 * columns.length, `${reads}`);
+  });
+});
