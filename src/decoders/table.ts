@@ -96,6 +96,8 @@ export interface Table {
   readonly decimal?: DecimalMark;
   /** True if the type `timestamp` of this ORC file is an instant, since Spark has written it. */
   readonly hasInstants?: boolean;
+  /** True if this ORC file of a Hive ACID table has events that update or delete rows. */
+  readonly hasAcidChanges?: boolean;
   /** What was assumed, and what is odd in the rows that were read so far. */
   listRemarks?(): readonly TableRemark[];
   /** Returns the stored field of each column, in formats that can store field IDs. */
@@ -160,9 +162,9 @@ export interface TableFiles {
   readonly gaps: readonly Gap[];
   /** It is set if the directory is in a table whose metadata says which rows are current. */
   readonly lake?: {
-    readonly format: "Delta Lake" | "Iceberg" | "Hudi";
-    /** The table's directory. It is absent if the metadata is not applied. */
-    readonly root?: string;
+    readonly format: "Delta Lake" | "Iceberg";
+    /** The table's directory. */
+    readonly root: string;
     /** Delta Lake's version, and the name of Iceberg's metadata file. */
     readonly version?: number;
     readonly metadataFile?: string;

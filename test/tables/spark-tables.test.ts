@@ -19,7 +19,7 @@ import { rowFilter } from "../../src/tables/row-filter";
 import { compileRowQuery } from "../../src/tables/row-query";
 import type { RowOrder } from "../../src/tables/top-rows";
 import { LAKE_TABLES, lakeTable } from "../decoders/tables/lake-tables";
-import { type Contents, filesOf, scan } from "../decoders/tables/memory-files";
+import { type Contents, filesOf, findRefusal, scan } from "../decoders/tables/memory-files";
 import { loadSparkTable, SPARK_TABLES, type SparkTableName } from "../decoders/tables/spark-tables";
 import { NEVER, say } from "../support/session";
 import { countTable } from "./count-table";
@@ -207,15 +207,15 @@ describe("the sink of a streaming query", () => {
     ["a missing compaction", pick(files, (path) => !path.endsWith("9.compact")), /Batch 9 is missing/],
     ["an empty batch file", { ...files, "_spark_metadata/11": "" }, /_spark_metadata.11: Unexpected end/],
     ["an unknown version", { ...files, "_spark_metadata/12": "v2" }, /_spark_metadata.12: “v1” is missing/],
-    ["its former place", loadSparkTable("sink", "/old").files, /8020.old.*moved or copied sink/],
   ] as const)
-    it(`names ${what}, and shows all data files`, async () => {
-      for (const path of ["/data", ""]) {
-        const { answer, warning } = await count(filesOf(contents), "", path);
-        assert.match(warning, expected);
-        assert.equal(answer.count, 13 * 8);
-      }
+    it(`names ${what}, and shows no rows`, async () => {
+      assert.match(await findRefusal(filesOf(contents)), expected);
+      await assert.rejects(count(filesOf(contents), "", ""), ({ why }: DecodeError) => expected.test(say(why)));
     });
+
+  for (const place of ["/old", "/data/inner", "/out/run=1"])
+    it(`has the same rows after it was moved from ${place}`, () =>
+      assertExact(filesOf(loadSparkTable("sink", place).files)));
 
   it("names a committed file that is missing, or cut after a line", async () => {
     const json = loadSparkTable("json-sink").files;

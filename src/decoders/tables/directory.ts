@@ -3,6 +3,7 @@ import type { Gap } from "../../core/contract/coverage";
 import type { Fact } from "../../core/contract/fact";
 import type { TableRemark } from "../../core/contract/search";
 import { coverageOf, coverageWarning, mergeGaps } from "../../core/coverage";
+import { Failure } from "../../core/failure";
 import type { PathSelection } from "../../core/names/path-pattern";
 import { count, joinSentences, type Text, text, time, verbatim } from "../../core/text";
 import { DecodeError } from "../budget";
@@ -22,11 +23,13 @@ import {
 import { FileRemarks } from "./directory/file-remarks";
 import { type Files, gapAt, skipReason } from "./directory/files";
 import { FilesAhead } from "./directory/files-ahead";
+import { ABSENT } from "./directory/layout";
 import { listPlannedFiles } from "./directory/list-files";
 import { type FilePick, pickFromFiles } from "./directory/pick-files";
 import { type Plan, planDirectory } from "./directory/plan";
 import { projectRows } from "./directory/project";
 import { projectRow, projectScan, toStoredRequest } from "./directory/project-batch";
+import { ACID_REMARK } from "./lake/hive-acid";
 import { omitDeletedRows } from "./lake/live-rows";
 import { explainTruncation, type Part, Parts, skip } from "./parts";
 import { RowBudget } from "./row-budget";
@@ -55,11 +58,21 @@ export async function openDirectory(
   selection?: PathSelection,
 ): Promise<Table> {
   const plan = await planDirectory(files, path, signal, selection);
+  if (plan.refusal) throw refuse(plan.refusal);
   // The files of a snapshot describe themselves, even below a rule for the text files around them.
   const table = new DirectoryTable(files, plan, plan.isSnapshot ? undefined : as);
   await table.begin(signal);
   return table;
 }
+
+/** It is no `DecodeError`, after which a search would read the files one by one. */
+const refuse = (why: Text): Failure =>
+  new Failure({
+    code: "unsupported",
+    what: text("This directory cannot be shown as a table."),
+    why,
+    fix: text("Open a single data file to see what it stores, or query the table in Spark."),
+  });
 
 /** Opens one file of a snapshot, with the columns and partition values that its table gives it. */
 export async function openSnapshotFile(files: Files, plan: Plan, part: Part, signal: AbortSignal): Promise<Table> {
@@ -121,7 +134,9 @@ class DirectoryTable implements Table {
     for (const [{ path }, table] of this.tables) this.remarks.collect(table, path);
     const { parts, layout } = this.plan;
     const unfinished = parts.unfinishedJob ? [{ text: parts.unfinishedJob }] : [];
-    return [...unfinished, ...(layout.remarks ?? []), ...this.remarks.list()];
+    const partial = this.plan.remark ? [{ text: this.plan.remark }] : [];
+    const acid = parts.isTransactional ? [{ text: ACID_REMARK }] : [];
+    return [...partial, ...unfinished, ...acid, ...(layout.remarks ?? []), ...this.remarks.list()];
   }
 
   narrow(filter: PartitionFilter): Table | undefined {
@@ -377,7 +392,7 @@ class DirectoryTable implements Table {
   ): Promise<Rows> {
     const known = table.columns.length;
     const sources = this.plan.layout.bind(table, part);
-    const wanted = only?.map((at) => sources[at] ?? { value: undefined }) ?? sources;
+    const wanted = (only ?? [...this.columns.keys()]).map((at) => sources[at] ?? ABSENT);
     const found = await projectRows(table, wanted, first, limit, signal);
     // Lines of JSON may bring fields that were not there before.
     return table.columns.length > known ? this.readPartRows(table, part, first, limit, signal, only) : found;
@@ -423,7 +438,7 @@ class DirectoryTable implements Table {
       const alone = prepared ?? (await (next ? openFirstPart(file, next, open) : open(file, this.model?.textOptions)));
       const stored = this.plan.layout.adopt?.(alone) ?? alone;
       this.plan.layout.bind(stored, part);
-      const deleted = await part.readDeleted?.(stored.total ?? 0, signal);
+      const deleted = await part.readDeleted?.(stored, signal);
       const table = deleted ? omitDeletedRows(stored, deleted) : stored;
       if (!part.skipped) part.rows = table.total ?? part.rows;
       this.model ??= table;

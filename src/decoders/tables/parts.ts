@@ -1,21 +1,21 @@
 import { getOrCreate } from "../../core/collections/group-by";
 import type { Gap } from "../../core/contract/coverage";
-import { gap, mergeGaps } from "../../core/coverage";
 import { TimeSlice } from "../../core/deadline";
-import { count, joinSentences, type Text, text } from "../../core/text";
-import type { TableFile } from "../table";
+import { count, type Text, text } from "../../core/text";
+import { DecodeError } from "../budget";
+import type { Table, TableFile } from "../table";
 import {
   explainExclusion,
+  explainRefusal,
   explainUnfinishedJob,
   isAuxiliary,
-  layoutWarning,
-  notApplied,
   parsePartitionFolder,
 } from "./directory/conventions";
 import { type FileEntry, type Files, gapAt, skipReason } from "./directory/files";
 import { joinPath } from "./directory/paths";
 import type { DeletedRows } from "./lake/deleted-rows";
-import type { SinkLog } from "./lake/sink-log";
+import { findAcidMerge, selectAcidEntries } from "./lake/hive-acid";
+import type { CommittedFiles } from "./lake/table-log";
 import { FILE_SINK, formatAt } from "./lake/table-root";
 
 /** A file of a table, or a folder that was skipped. */
@@ -23,8 +23,8 @@ export interface Part extends TableFile {
   readonly isDirectory?: boolean;
   /** True: a sink's log has committed `size` bytes, so a shorter file has lost rows. */
   readonly isCommitted?: boolean;
-  /** Reads its deletion vector, given the number of rows that the file stores. */
-  readonly readDeleted?: (stored: number, signal: AbortSignal) => Promise<DeletedRows>;
+  /** Finds the rows of the opened file that its table has deleted. */
+  readonly readDeleted?: (file: Table, signal: AbortSignal) => Promise<DeletedRows>;
   /** rows that it contributes; known from metadata, or once its end was seen */
   rows?: number;
   /** what is missing after these rows */
@@ -57,6 +57,8 @@ export class Parts {
   readonly ignored = new Set<string>();
   /** A remark on the first listed folder in which a job has not finished. */
   unfinishedJob: Text | undefined;
+  /** True once a listed folder was that of a Hive ACID table. */
+  isTransactional = false;
   /** The number of parts that `isRuledOut` has left out. */
   private ruledOut = 0;
   /** The listings that were begun early. One that fails gives undefined, and is repeated in its turn. */
@@ -66,8 +68,8 @@ export class Parts {
 
   constructor(
     private readonly files: Files,
-    /** gaps of the whole table; listing a folder may add one */
-    public gaps: readonly Gap[],
+    /** gaps of the whole table */
+    readonly gaps: readonly Gap[],
     private readonly found: Part[] = [],
     private readonly isSelected: (part: Part) => boolean = () => true,
     private readonly isRuledOut?: PartTest,
@@ -78,6 +80,7 @@ export class Parts {
     const copy = new Parts(this.files, this.gaps, [], this.isSelected, isRuledOut);
     for (const part of [...this.pending, ...this.found.toReversed()]) copy.pending.push({ ...part });
     copy.unfinishedJob = this.unfinishedJob;
+    copy.isTransactional = this.isTransactional;
     return copy;
   }
 
@@ -143,11 +146,16 @@ export class Parts {
     return this.found[index];
   }
 
+  /** Queues the entries of the table's own folder, or returns why they are not read. */
+  async enter(folder: string, entries: readonly FileEntry[], signal: AbortSignal): Promise<Text | undefined> {
+    const current = await this.selectCurrent(folder, entries, signal).catch(skipReason);
+    if (!("length" in current)) return current;
+    this.add(folder, current);
+    return undefined;
+  }
+
   /** Queues the entries of a folder. Those listed as empty are included: they may be being written. */
   add(folder: string, entries: readonly FileEntry[], keys: Part["keys"] = new Map()): void {
-    const folders = entries.filter(({ isDirectory }) => isDirectory).map(({ name }) => name);
-    const warning = layoutWarning([folder.slice(folder.lastIndexOf("/") + 1), ...folders]);
-    if (warning) this.gaps = mergeGaps([...this.gaps, gap(warning)]);
     this.unfinishedJob ??= explainUnfinishedJob(entries, folder);
     for (const entry of entries.toSorted((a, b) => (a.name < b.name ? 1 : -1))) {
       const { name, isDirectory, size, modified } = entry;
@@ -168,14 +176,16 @@ export class Parts {
     }
   }
 
-  /** Queues the files that a sink's log has below a folder, in the order in which listings would give them. */
-  addCommitted(folder: string, { sizes }: SinkLog, keys: Part["keys"] = new Map()): void {
+  /** Queues the files that a table has committed below a folder, in the order in which listings would give them. */
+  addCommitted(folder: string, { sizes, ignoresFolderNames }: CommittedFiles, keys: Part["keys"] = new Map()): void {
     const start = joinPath(folder, "").length;
     const named = [...sizes].map(([path, size]) => ({ path, size, order: path.slice(start).replaceAll("/", "\0") }));
     const keysByFolder = new Map<string, Part["keys"]>();
     for (const { path, size } of named.sort((a, b) => (a.order < b.order ? 1 : -1))) {
       const above = path.slice(start, path.lastIndexOf("/"));
-      const inner = getOrCreate(keysByFolder, above, () => above.split("/").reduce(enterFolder, keys));
+      const inner = ignoresFolderNames
+        ? keys
+        : getOrCreate(keysByFolder, above, () => above.split("/").reduce(enterFolder, keys));
       const part = { path, size, keys: inner, isCommitted: true };
       if (this.isSelected(part)) this.pending.push(part);
     }
@@ -190,14 +200,14 @@ export class Parts {
   }
 
   /** Undefined if the folder is skipped. */
-  private async list(folder: Part, signal: AbortSignal): Promise<readonly FileEntry[] | SinkLog | undefined> {
+  private async list(folder: Part, signal: AbortSignal): Promise<readonly FileEntry[] | CommittedFiles | undefined> {
     try {
       const early = this.listings.get(folder);
       this.listings.delete(folder);
       const entries = (await early) ?? (await this.files.list(folder.path, signal));
       const format = await formatAt(this.files, folder.path, entries, signal);
-      if (!format) return entries;
-      if (format === FILE_SINK) return (await this.readLog(folder.path, signal)) ?? entries;
+      if (!format) return await this.selectCurrent(folder.path, entries, signal);
+      if (format === FILE_SINK) return await this.readLog(folder.path, signal);
       skip(folder, text("It is a separate {0} table: open that folder.", format.name));
     } catch (error) {
       skip(folder, skipReason(error));
@@ -205,14 +215,22 @@ export class Parts {
     return undefined;
   }
 
-  /** Undefined if the log of the sink in a subfolder cannot be applied, which a gap then says. */
-  private async readLog(root: string, signal: AbortSignal): Promise<SinkLog | undefined> {
+  /** Leaves out what Hive has compacted. Rejects with a `DecodeError` if the rest needs a merge. */
+  private async selectCurrent(folder: string, entries: readonly FileEntry[], signal: AbortSignal) {
+    const current = selectAcidEntries(entries);
+    if (!current) return entries;
+    const why = await findAcidMerge(this.files, folder, current, signal);
+    if (why) throw new DecodeError(why);
+    this.isTransactional = true;
+    return current;
+  }
+
+  private async readLog(root: string, signal: AbortSignal): Promise<CommittedFiles> {
     // A search imports this file, and must not load the decoders with it.
     const { readSinkLog } = await import("./lake/sink-log");
-    const log = await readSinkLog({ files: this.files, root, folder: root, signal }).catch(skipReason);
-    if ("sizes" in log) return log;
-    this.gaps = mergeGaps([...this.gaps, gap(joinSentences(notApplied(FILE_SINK.name), log))]);
-    return undefined;
+    return readSinkLog({ files: this.files, root, folder: root, signal }).catch((error: unknown) => {
+      throw new DecodeError(explainRefusal(FILE_SINK.name, skipReason(error)));
+    });
   }
 }
 

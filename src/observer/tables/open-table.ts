@@ -6,6 +6,7 @@ import { openTable } from "../../decoders/open-table";
 import type { Chain, DecodeRules } from "../../decoders/rule";
 import type { ByteSource, Table } from "../../decoders/table";
 import { openDirectory } from "../../decoders/tables/directory";
+import { findOwner, markAsPart } from "../../decoders/tables/lake/single-file";
 import { clusterFolder, type FileSession, openClusterFile } from "../../systems/kit/cluster-files";
 import { isLocalAddress, toLocalPath } from "../local-files/addresses";
 import type { Sessions } from "../sessions";
@@ -54,19 +55,30 @@ export async function openTableAtAddress(
  * Opens a table from a file that is already open, or from a directory.
  * @param as The requested format, or the one of a rule, as `openTable` takes it.
  */
-export const openClusterTable = (
+export async function openClusterTable(
   file: ByteSource | "directory",
   address: Address,
   sessions: FileSession,
   signal: AbortSignal,
   as?: readonly string[],
   selection?: PathSelection,
-): Promise<Table> =>
-  isLocalAddress(address)
-    ? openNamedTable(toLocalPath(address), file === "directory", signal, as, selection)
-    : file === "directory"
-      ? openDirectory(...clusterFolder(address, sessions), signal, as, selection)
-      : openTable(file, address.path.at(-1) ?? "", signal, as);
+): Promise<Table> {
+  if (isLocalAddress(address)) return openNamedTable(toLocalPath(address), file === "directory", signal, as, selection);
+  const [files, path] = clusterFolder(address, sessions);
+  if (file === "directory") return openDirectory(files, path, signal, as, selection);
+  const name = address.path.at(-1) ?? "";
+  // Looking for a table takes several requests for each folder above, so other names are spared them.
+  const folders = WRITTEN_BY_TABLE.test(name) ? files : { list: files.list };
+  const [table, owner] = await Promise.all([openTable(file, name, signal, as), findOwner(folders, path, signal)]);
+  return markAsPart(table, owner);
+}
+
+/** The writers of lake tables and streaming sinks put a UUID into the name of each data file. */
+const WRITTEN_BY_TABLE = /[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/;
+
+async function markLocalFile(table: Table, path: string, signal: AbortSignal): Promise<Table> {
+  return markAsPart(table, await findOwner(localFiles, await localFolder(path), signal));
+}
 
 /** Like `openLocalTable`, but needs no closing. It reads the files directly, which is faster than through a session. */
 async function openNamedTable(
@@ -78,7 +90,11 @@ async function openNamedTable(
 ): Promise<Table> {
   const real = await localFolder(path);
   if (isDirectory) return openDirectory(localFiles, real, signal, as, selection);
-  return openTable(await localFiles.open(real, 0, signal), basename(path), signal, as);
+  return markLocalFile(
+    await openTable(await localFiles.open(real, 0, signal), basename(path), signal, as),
+    real,
+    signal,
+  );
 }
 
 /** Opens a file or a directory of this machine as a table. */
@@ -94,7 +110,8 @@ export async function openLocalTable(path: string, signal: AbortSignal, as?: rea
         return buffer.subarray(0, bytesRead);
       },
     };
-    return { table: await openTable(source, basename(path), signal, as), close: () => file.close() };
+    const table = await markLocalFile(await openTable(source, basename(path), signal, as), path, signal);
+    return { table, close: () => file.close() };
   } catch (error) {
     await file.close();
     throw error;

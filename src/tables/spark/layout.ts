@@ -93,7 +93,6 @@ function planLakeRead(
   fileSystem: string,
 ): SparkRead {
   const { format, root, version, metadataFile } = lake;
-  if (root === undefined) throw refuseTable(text("The table's {0} metadata is not applied here.", format));
   if (root !== path || isSelection)
     throw refuseTable(
       text("This is only a part of a {0} table.", format),

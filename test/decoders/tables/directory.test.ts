@@ -73,7 +73,6 @@ describe("a directory of data", () => {
         "part-0": file("gzip"),
         "part-1": file("other encodings"),
         "part-2": file("zstd"),
-        "_delta_log/0.json": "{}",
       }),
       "/data",
       signal,
@@ -85,7 +84,6 @@ describe("a directory of data", () => {
     assert.equal((await table.rows(89, 9, signal)).rows.length, 1);
     assert.equal(table.total, 90);
     assert.ok(facts(table).includes("Files with other columns: 1"), facts(table).join());
-    assert.ok(facts(table).some((fact) => fact.includes("Delta Lake")));
     const labels = table.columns[0]?.facts?.map(({ label }) => say(label));
     assert.ok(labels?.includes("Maximum (one file)") && !labels.includes("Maximum"), labels?.join());
     assert.ok(facts(table).includes("Sampled file: /data/part-0"));
@@ -104,12 +102,6 @@ describe("a directory of data", () => {
   });
 
   for (const [other, path, rows, expected] of [
-    ["delta_0000002_0000002_0000/bucket_00000", "/data", 2, /transactional \(ACID\)/],
-    ["base_0000002_v0000009/bucket_00000", "/data/base_0000002_v0000009", 1, /transactional \(ACID\)/],
-    ["p=1/delete_delta_0000002_0000002_0000/bucket_00000", "/data", 1, /ACID.*\n1 folder was skipped.*delete_delta/],
-    [".hoodie/hoodie.properties", "/data", 1, /^The Hudi metadata is not applied/],
-    [".hoodie/hoodie.properties", "/data/p=1", 1, /^The Hudi metadata is not applied/],
-    ["_spark_metadata/0", "/data", 1, /Streaming metadata is not applied.*_spark_metadata.0: “v1” is missing/],
     ["inner/_delta_log/0.json", "/data", 1, /^1 folder was skipped. .data.inner: It is a separate Delta Lake table/],
     [".part-0.inprogress", "/data", 1, /^1 file was skipped. .data..part-0.inprogress/],
   ] as const)

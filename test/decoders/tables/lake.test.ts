@@ -7,7 +7,7 @@ import { openDirectory } from "../../../src/decoders/tables/directory";
 import { NEVER } from "../../support/session";
 import { written } from "./files";
 import { LAKE_TABLES, lakeTable } from "./lake-tables";
-import { type Contents, filesOf, scan } from "./memory-files";
+import { type Contents, explainRefusal, filesOf, findRefusal, scan } from "./memory-files";
 
 async function read(contents: Contents, path = "/data", limit?: number) {
   const files = filesOf(contents);
@@ -22,6 +22,8 @@ async function assertExact(contents: Contents, rows: readonly string[], path?: s
   assert.deepEqual([found.warning, found.rows], ["", rows]);
 }
 
+const readRefusal = (contents: Contents, path?: string) => findRefusal(filesOf(contents), path);
+
 const without = (contents: Contents, path: string): Contents =>
   Object.fromEntries(Object.entries(contents).filter(([name]) => name !== path));
 
@@ -30,14 +32,15 @@ describe("the current snapshot", () => {
     it(`of ${name} equals what the format's Python library reads`, async () => {
       const { files, columns, rows } = lakeTable(name);
       const found = await read(files);
-      assert.match(found.warning, name === "iceberg-deletes" ? /^Iceberg delete files .*\(1\) are not applied/ : /^$/);
+      // That vector has the rows before the first one was deleted.
+      const live = name === "iceberg-deletes" ? rows.slice(1) : rows;
       assert.deepEqual(
-        [found.table.columns.map((column) => column.name), found.rows, found.total],
-        [columns, rows, rows.length],
+        [found.warning, found.table.columns.map((column) => column.name), found.rows, found.total],
+        ["", columns, live, live.length],
       );
     });
 
-  it("is exact or has a warning, whichever file is missing or truncated", async () => {
+  it("is exact, partial or refused, whichever file is missing or truncated", async () => {
     const fault = fc.record({ file: fc.nat(), length: fc.option(fc.nat(), { freq: 3 }) });
     const names = fc.constantFrom("delta", "delta-parts", "delta-v2-parquet", "iceberg-v1", "iceberg-v2");
     const property = fc.property(
@@ -52,8 +55,9 @@ describe("the current snapshot", () => {
         const [path, bytes] = entries[file % entries.length] ?? assert.fail();
         const damaged =
           length === null ? without(files, path) : { ...files, [path]: bytes.subarray(0, length % bytes.length) };
-        const found = await read(damaged, "/data", limit);
-        if (found.warning === "") assert.deepEqual(found.rows, rows);
+        const found = await read(damaged, "/data", limit).catch(explainRefusal);
+        if (typeof found === "string") return;
+        assert.deepEqual(found.rows, found.warning ? rows.filter((row) => found.rows.includes(row)) : rows);
       },
     );
     await fc.assert(property, { seed: 25, numRuns: 30 });
@@ -73,9 +77,9 @@ describe("a Delta Lake table", () => {
       "/data/city=Oslo",
     ));
 
-  it("warns in a folder that has no current files", async () => {
-    const found = await read({ ...files, "city=Rome/a": '{"id":1}' }, "/data/city=Rome");
-    assert.match(found.warning, /^No file in this folder belongs to the current snapshot of the Delta Lake table/);
+  it("is refused in a folder that has no current files", async () => {
+    const why = await readRefusal({ ...files, "city=Rome/a": '{"id":1}' }, "/data/city=Rome");
+    assert.match(why, /^No file in this folder belongs to the current snapshot of the Delta Lake table/);
   });
 
   it("ignores damaged and incomplete checkpoints", async () => {
@@ -84,10 +88,9 @@ describe("a Delta Lake table", () => {
     await assertExact({ ...files, [log(3, "checkpoint.0000000001.0000000002.parquet")]: part }, rows);
   });
 
-  it("names a missing commit, and shows all files", async () => {
-    const found = await read({ ...files, [log(5)]: commit({ commitInfo: {} }) });
-    assert.match(found.warning, /^The Delta Lake metadata is not applied.*0004\.json/);
-    assert.ok(found.rows.length > rows.length);
+  it("is refused with a missing commit", async () => {
+    const why = await readRefusal({ ...files, [log(5)]: commit({ commitInfo: {} }) });
+    assert.match(why, /^The current rows of this Delta Lake table cannot be determined.*0004\.json/);
   });
 
   it("names an invalid deletion vector while a current file has one", async () => {
@@ -105,8 +108,8 @@ describe("a Delta Lake table", () => {
 
   it("names unknown reader features", async () => {
     const protocol = { minReaderVersion: 4, readerFeatures: ["timestampNtz", "catalogManaged"] };
-    const { warning } = await read({ ...files, [log(4)]: commit({ protocol }) });
-    assert.match(warning, /not supported: catalogManaged, minReaderVersion 4\.$/);
+    const why = await readRefusal({ ...files, [log(4)]: commit({ protocol }) });
+    assert.match(why, /not supported: catalogManaged, minReaderVersion 4\.$/);
   });
 
   it("reads absolute paths only inside its directory", async () => {
@@ -156,22 +159,62 @@ describe("an Iceberg table", () => {
     for (const { warning } of [failedCommit, recreated]) assert.match(warning, /^Only the catalog knows/);
   });
 
-  it("reads no manifest outside its directory", async () => {
-    const { warning, seen } = await read({ ...files, [latest]: current.replaceAll("/metadata/snap-", "/../snap-") });
-    assert.match(warning, /^The Iceberg metadata is not applied.*outside the table's directory/);
-    assert.ok(!seen.some((path) => path.includes("snap-")));
+  describe("that was dropped and created again", () => {
+    /** The metadata files of one table, of which each remembers two earlier ones. */
+    function listVersions(uuid: string, template: string, updated: number, first: number, last: number): Contents {
+      const name = (version: number) => `metadata/${`${version}`.padStart(5, "0")}-${uuid}.metadata.json`;
+      const contents: Contents = {};
+      for (let version = first; version <= last; version++) {
+        const log = [version - 2, version - 1].map((one) => `{"metadata-file":"/data/${name(one)}"}`);
+        contents[name(version)] = (version === last ? template : empty)
+          .replace(/"table-uuid":"[^"]+"/, `"table-uuid":"${uuid}"`)
+          .replace(/"last-updated-ms":\d+/, `"last-updated-ms":${updated + version}`)
+          .replace(/"metadata-log":\[[^\]]*\]/, `"metadata-log":[${log}]`);
+      }
+      return contents;
+    }
+    const [OLD = "", NEW = ""] = ["0", "1"].map((digit) => "00000000-0000-4000-8000-00000000000".concat(digit));
+    const data = versions.reduce(without, files);
+
+    for (const [title, oldFirst, oldLast, newFirst, newLast] of [
+      ["with versions below a gap", 4, 6, 0, 1],
+      ["with versions that adjoin", 4, 6, 1, 3],
+      ["with versions that overlap", 4, 6, 3, 5],
+      ["beside a long history", 0, 90, 0, 1],
+      ["with higher versions", 4, 6, 7, 9],
+    ] as const)
+      it(`shows the successor, and says so: ${title}`, async () => {
+        const found = await read({
+          ...data,
+          ...listVersions(OLD, empty, 1_000, oldFirst, oldLast),
+          ...listVersions(NEW, current, 2_000, newFirst, newLast),
+        });
+        assert.deepEqual(found.rows, rows);
+        assert.match(found.warning, /^The folder has the metadata of more than one Iceberg table/);
+      });
+
+    it("is not suspected in a history that is longer than the log", async () => {
+      const found = await read({ ...data, ...listVersions(NEW, current, 2_000, 0, 90) });
+      assert.deepEqual([found.rows, found.warning], [rows, ""]);
+      assert.equal(found.seen.filter((path) => path.endsWith(".json")).length, 2);
+    });
   });
 
-  it("warns in its data folder if the metadata may not be listed", async () => {
+  it("reads no manifest outside its directory", async () => {
+    const changed = filesOf({ ...files, [latest]: current.replaceAll("/metadata/snap-", "/../snap-") });
+    assert.match(await findRefusal(changed), /Iceberg table cannot be determined.*outside the table's directory/);
+    assert.ok(!changed.seen.some((path) => path.includes("snap-")));
+  });
+
+  it("is refused in its data folder if the metadata may not be listed", async () => {
     const all = filesOf(files);
     const denied = new Failure({ code: "denied", what: verbatim("Denied.") });
     const list = (path: string) => (path.endsWith("/metadata") ? Promise.reject(denied) : all.list(path, NEVER));
-    const { warning } = await scan(await openDirectory({ ...all, list }, "/data/data", NEVER));
-    assert.match(warning, /^The Iceberg metadata is not applied.*Denied/);
+    assert.match(await findRefusal({ ...all, list }, "/data/data"), /Iceberg table cannot be determined.*Denied/);
   });
 
   it("names the size limit of its metadata", async () => {
-    const { warning } = await read({ ...files, [latest]: Buffer.alloc(33 * 1024 * 1024) });
-    assert.match(warning, /limit of 32 MB/);
+    const why = await readRefusal({ ...files, [latest]: Buffer.alloc(33 * 1024 * 1024) });
+    assert.match(why, /limit of 32 MB/);
   });
 });

@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import { addCoverage, coverageOf, warningLines } from "../../../src/core/coverage";
-import { Failure } from "../../../src/core/failure";
+import { Failure, isFailure } from "../../../src/core/failure";
 import { verbatim } from "../../../src/core/text";
 import { bytesSource, type Row, type Table } from "../../../src/decoders/table";
+import { openDirectory } from "../../../src/decoders/tables/directory";
 import type { Files } from "../../../src/decoders/tables/directory/files";
 import { NEVER, say } from "../../support/session";
 
@@ -43,3 +44,13 @@ export async function scan(table: Pick<Table, "rows">, limit = 3) {
     if (page.end) return { rows, end: true, coverage, warning: warningLines(coverage).map(say).join("\n") };
   }
 }
+
+/** The cause of a directory's refusal, which must have a way out. Rethrows any other error. */
+export function explainRefusal(error: unknown): string {
+  if (!isFailure(error) || error.code !== "unsupported") throw error;
+  assert.match(say(error.fix ?? assert.fail()), /single data file.*Spark/);
+  return say(error.why ?? assert.fail());
+}
+
+export const findRefusal = (files: Files, path = "/data"): Promise<string> =>
+  openDirectory(files, path, NEVER).then(() => assert.fail("The table has opened."), explainRefusal);

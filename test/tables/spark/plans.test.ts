@@ -132,13 +132,11 @@ describe("Spark's reader of a table", () => {
     assert.deepEqual([iceberg.format, iceberg.paths], ["iceberg", ["/t/metadata/v3.metadata.json"]]);
   });
 
-  it("never takes a part of such a table, or one without its metadata, for plain files", () => {
+  it("never takes a part of such a table for plain files", () => {
     assert.throws(
       () => planRead(listTable({ lake: { format: "Delta Lake", root: "" } }), ""),
       /Use the whole table at \//,
     );
-    for (const format of ["Hudi", "Iceberg"] as const)
-      assert.throws(() => planRead(listTable({ lake: { format } }), ""), /metadata is not applied/);
   });
 
   it("does not exist for Avro", () => {

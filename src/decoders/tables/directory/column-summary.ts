@@ -8,7 +8,7 @@ import { openTable } from "../../open-table";
 import type { Column, Table } from "../../table";
 import { type Part, skip } from "../parts";
 import { type Files, skipReason } from "./files";
-import type { CellSource } from "./layout";
+import { ABSENT, type CellSource } from "./layout";
 import { planDirectory } from "./plan";
 
 const MAX_OPEN_FILES = 4;
@@ -25,7 +25,7 @@ export interface ColumnSummary {
   readonly gaps: readonly Gap[];
 }
 
-const INCLUDES_DELETED = gap(text("The statistics include rows that were deleted later."));
+const HAS_DELETES = gap(text("Some files have deleted rows, so their bounds and numbers of nulls are unknown."));
 
 /** Yields the summary so far after every few files, so that the caller decides how many are read. */
 export async function* summarizeColumns(
@@ -44,12 +44,15 @@ export async function* summarizeColumns(
   };
   const add = (file: Table, part: Part): void => {
     const own = BigInt(file.total ?? 0);
-    for (const [at, source] of layout.bind(file, part).entries()) {
+    const sources = layout.bind(file, part);
+    for (const at of layout.columns.keys()) {
       // The rows of earlier files have no value in a column that is new.
       merged[at] ??= new MergedColumn(rows);
-      merged[at].add(readSource(file, source, own), own);
+      const statistics = readSource(file, sources[at] ?? ABSENT, own);
+      // A footer also describes the deleted rows.
+      merged[at].add(part.readDeleted ? { bytes: statistics.bytes } : statistics, own);
     }
-    if (part.readDeleted) gaps = mergeGaps([...gaps, INCLUDES_DELETED]);
+    if (part.readDeleted) gaps = mergeGaps([...gaps, HAS_DELETES]);
     read++;
     rows += own;
   };

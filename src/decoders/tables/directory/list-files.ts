@@ -8,7 +8,7 @@ const FILES_AHEAD = 32;
 
 /** Implements `Table.listFiles`. */
 export async function listPlannedFiles(
-  { parts, format, root, commit }: Plan,
+  { parts, format, root = "", commit }: Plan,
   signal: AbortSignal,
   limit = Number.POSITIVE_INFINITY,
 ): Promise<TableFiles> {
@@ -18,11 +18,14 @@ export async function listPlannedFiles(
     if (!part) break;
     all.push(part);
   }
-  // The committed files of a streaming sink are plain files.
-  const name = format?.name === "Spark Structured Streaming" ? undefined : format?.name;
+  // The committed files of Hudi and of a streaming sink are plain files.
+  const name = format?.name === "Delta Lake" || format?.name === "Iceberg" ? format.name : undefined;
   return {
     files: all.filter(({ skipped }) => !skipped),
-    isSelection: parts.isNarrowed || (!name && (commit !== undefined || all.some(({ skipped }) => skipped))),
+    isSelection:
+      parts.isNarrowed ||
+      parts.isTransactional ||
+      (!name && (commit !== undefined || all.some(({ skipped }) => skipped))),
     gaps: mergeGaps([...parts.gaps, ...all.flatMap(({ skipped }) => skipped ?? [])]),
     lake: name && { format: name, root, version: commit?.version, metadataFile: commit?.metadataFile },
   };

@@ -2,14 +2,16 @@ import { gap } from "../../../core/coverage";
 import type { PathSelection } from "../../../core/names/path-pattern";
 import { type Text, text } from "../../../core/text";
 import { deltaSnapshot } from "../lake/delta";
+import { isAcidFolder } from "../lake/hive-acid";
+import { readHudiFiles } from "../lake/hudi";
 import { icebergSnapshot } from "../lake/iceberg";
 import { schemaLayout } from "../lake/schema-layout";
-import { readSinkLog, type SinkLog } from "../lake/sink-log";
+import { readSinkLog } from "../lake/sink-log";
 import type { Snapshot } from "../lake/snapshot";
-import type { SnapshotRequest, TableCommit } from "../lake/table-log";
-import { FILE_SINK, findTable, type LakeFormat, type TableRoot } from "../lake/table-root";
+import { type CommittedFiles, explainPart, type SnapshotRequest, type TableCommit } from "../lake/table-log";
+import { findTable, isBesideData, type LakeFormat, type TableRoot } from "../lake/table-root";
 import { type Part, Parts } from "../parts";
-import { notApplied } from "./conventions";
+import { explainRefusal } from "./conventions";
 import { type FileEntry, type Files, skipReason } from "./files";
 import type { Layout } from "./layout";
 import { MergedLayout } from "./merged-layout";
@@ -24,6 +26,10 @@ export interface Plan {
   readonly root?: string;
   /** Present if the metadata of the format has selected the files. */
   readonly commit?: TableCommit;
+  /** Says that the rows are not the state of their table. */
+  readonly remark?: Text;
+  /** Why no file is read. It is also the gap of `parts`. */
+  readonly refusal?: Text;
   /** true: files and columns come from metadata, so there is a table even without a readable file */
   readonly isSnapshot: boolean;
 }
@@ -51,12 +57,14 @@ export async function planListed(
   const isSelected = ({ path, isDirectory = false }: Part) =>
     selection?.(listNamesBelow(folder, path), isDirectory) ?? true;
   const format = root?.format;
-  const found = root && (await readSnapshot(root.format, { files, root: root.path, folder, signal }));
+  const isTable = root && !isBesideData(root, folder);
+  const found = isTable ? await readSnapshot(root.format, { files, root: root.path, folder, signal }) : undefined;
   if (found && "parts" in found) {
     const sorted = found.parts.filter(isSelected).sort((a, b) => (a.path < b.path ? -1 : 1));
     return {
       parts: new Parts(files, found.gaps, sorted),
       layout: schemaLayout(found),
+      remark: selection && format && explainPattern(format.name),
       root: root?.path,
       format,
       commit: found.commit,
@@ -68,10 +76,13 @@ export async function planListed(
     committed.addCommitted(folder, found);
     return { parts: committed, layout: new MergedLayout(), format, commit: found.commit, isSnapshot: false };
   }
-  const parts = new Parts(files, found ? [gap(found)] : [], [], isSelected);
-  const data = entries.filter(({ name }) => root?.path !== folder || name !== format?.folder);
-  parts.add(folder, data);
-  return { parts, layout: new MergedLayout(), format, isSnapshot: false };
+  const parts = new Parts(files, [], [], isSelected);
+  const refusal = found ?? (await parts.enter(folder, entries, signal));
+  if (refusal)
+    return { parts: new Parts(files, [gap(refusal)]), layout: new MergedLayout(), format, refusal, isSnapshot: false };
+  const name = folder.slice(folder.lastIndexOf("/") + 1);
+  const remark = isAcidFolder(name) ? explainPart("Hive ACID", folder.slice(0, -name.length - 1)) : undefined;
+  return { parts, layout: new MergedLayout(), remark, isSnapshot: false };
 }
 
 /** A file of the folder's partition that is stored elsewhere counts as if it were in the folder. */
@@ -81,12 +92,24 @@ const listNamesBelow = (folder: string, path: string): readonly string[] =>
     .split("/")
     .filter(Boolean);
 
-/** The snapshot, or the warning with which all files are shown instead. */
-async function readSnapshot({ name }: LakeFormat, request: SnapshotRequest): Promise<Snapshot | SinkLog | Text> {
-  if (name === "Hudi") return notApplied(name);
+const explainPattern = (format: string): Text =>
+  text(
+    "This is not the state of the whole {0} table: a pattern selects its current files by their paths, which need not name their partitions. Use a condition to select rows.",
+    format,
+  );
+
+const READERS = {
+  "Delta Lake": deltaSnapshot,
+  Iceberg: icebergSnapshot,
+  Hudi: readHudiFiles,
+  "Spark Structured Streaming": readSinkLog,
+};
+
+/** The snapshot, or why the table is refused. */
+async function readSnapshot({ name }: LakeFormat, request: SnapshotRequest): Promise<Snapshot | CommittedFiles | Text> {
+  if (name === "Paimon") return explainRefusal(name, text("This format is not supported."));
   try {
-    const read = name === FILE_SINK.name ? readSinkLog : name === "Iceberg" ? icebergSnapshot : deltaSnapshot;
-    const snapshot = await read(request);
+    const snapshot = await READERS[name](request);
     if (("parts" in snapshot ? snapshot.parts.length : snapshot.sizes.size) > 0 || request.folder === request.root)
       return snapshot;
     return text(
@@ -95,6 +118,6 @@ async function readSnapshot({ name }: LakeFormat, request: SnapshotRequest): Pro
       request.root || "/",
     );
   } catch (error) {
-    return text("{0} {1}", notApplied(name), skipReason(error));
+    return explainRefusal(name, skipReason(error));
   }
 }

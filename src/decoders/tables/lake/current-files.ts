@@ -6,7 +6,7 @@ import type { Decoded } from "../../../core/values/decoded";
 import type { Table } from "../../table";
 import { openSnapshotFile } from "../directory";
 import { type Files, gapAt } from "../directory/files";
-import { isBelow, joinPath } from "../directory/paths";
+import { isBelow } from "../directory/paths";
 import { type Plan, planDirectory } from "../directory/plan";
 import { explainTruncation, type Part } from "../parts";
 import { filesElsewhere } from "./partition-folder";
@@ -16,8 +16,8 @@ const MISSING = text("It belongs to the table's current snapshot, but does not e
 const parentPath = (path: string): string => path.slice(0, path.lastIndexOf("/")) || "/";
 
 /**
- * The files of a table's current snapshot, for a reader that lists the folders itself. If the snapshot cannot be read,
- * every file counts, and a gap says so.
+ * The files of a table's current snapshot, for a reader that lists the folders itself. If the table is refused, it has
+ * none, and a gap says why.
  */
 export class CurrentFiles {
   private readonly parts = new Map<string, Part>();
@@ -44,9 +44,9 @@ export class CurrentFiles {
     return current;
   }
 
-  /** False if the metadata could not select the files. */
+  /** False in a folder beside the table's data, such as that of its metadata. */
   get isApplied(): boolean {
-    return this.plan.commit !== undefined;
+    return this.plan.format !== undefined;
   }
 
   /** True if the metadata has the columns and partition values, so folder names do not count. */
@@ -85,7 +85,7 @@ export class CurrentFiles {
   /** Records that a file or folder was listed. Returns whether it is to be read. */
   visit(path: string, size: number | undefined): boolean {
     const siblings = this.folders.get(parentPath(path));
-    if (!siblings?.has(path)) return !this.isApplied && path !== joinPath(this.top, this.plan.format?.folder ?? "");
+    if (!siblings?.has(path)) return !this.isApplied;
     siblings.set(path, true);
     const part = this.parts.get(path);
     const why = part && size !== undefined ? explainTruncation(part, size) : undefined;

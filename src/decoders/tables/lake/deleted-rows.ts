@@ -1,4 +1,27 @@
 import { countLeading } from "../../../core/collections/count-leading";
+import { count, text } from "../../../core/text";
+import { LimitError } from "../../budget";
+
+/**
+ * Each row takes one bit of memory.
+ * @limit Data files | Rows of a file with deleted rows | {count}
+ */
+const MAX_ROWS = 250_000_000;
+
+export function checkStoredRows(rows: number): void {
+  if (!(rows >= 0 && rows <= MAX_ROWS))
+    throw new LimitError(text("The data file has more than {0} rows.", count(MAX_ROWS)));
+}
+
+/** A bitset for the rows of a data file. */
+export function allocateBits(rows: number): Uint8Array {
+  checkStoredRows(rows);
+  return new Uint8Array(Math.ceil(rows / 8));
+}
+
+export function setBit(bits: Uint8Array, at: number): void {
+  bits[at >>> 3] = (bits[at >>> 3] as number) | (1 << (at & 7));
+}
 
 /** Bytes of the bitset for which one running total is kept. Finding a row goes through at most that many. */
 const BLOCK_BYTES = 64;
@@ -11,8 +34,14 @@ export class DeletedRows {
   /** For each block, the number of live rows before it. */
   private readonly liveBefore: Uint32Array;
 
-  /** @param bits has a 1 for each deleted row, beginning with the lowest bit of its first byte */
-  constructor(private readonly bits: Uint8Array) {
+  /**
+   * @param bits has a 1 for each deleted row, beginning with the lowest bit of its first byte
+   * @param stored the number of all rows, for a file that does not state it, such as Avro
+   */
+  constructor(
+    readonly bits: Uint8Array,
+    readonly stored?: number,
+  ) {
     this.liveBefore = new Uint32Array(Math.max(1, Math.ceil(bits.length / BLOCK_BYTES)));
     let live = 0;
     for (let at = 0; at < bits.length; at++) {

@@ -2,13 +2,13 @@ import { crc32 } from "node:zlib";
 import { formatUuid } from "../../../core/binary/uuid";
 import { BoundedMap } from "../../../core/collections/bounded-map";
 import { percentDecoded } from "../../../core/names/percent-decoded";
-import { count, text } from "../../../core/text";
-import { checksumMismatch, DecodeError, endsEarly, LimitError, metadataTooLarge } from "../../budget";
+import { text } from "../../../core/text";
+import { checksumMismatch, DecodeError, endsEarly, metadataTooLarge } from "../../budget";
 import { Reader } from "../../reader";
 import type { ByteSource } from "../../table";
 import { type Files, skipReason } from "../directory/files";
 import { resolveInside } from "../directory/paths";
-import { DeletedRows } from "./deleted-rows";
+import { checkStoredRows, DeletedRows } from "./deleted-rows";
 import { missing, numberIn, requireString } from "./metadata";
 import { readRoaringBitmap } from "./roaring";
 import { OUTSIDE } from "./table-log";
@@ -24,6 +24,15 @@ export interface VectorDescriptor {
   readonly cardinality: number;
 }
 
+/** A vector in Iceberg's manifest. */
+export interface VectorBlob {
+  readonly written: string;
+  readonly offset: number;
+  readonly length: number;
+  /** The number of deleted rows. */
+  readonly rows: number;
+}
+
 export const parseVectorDescriptor = (vector: unknown): VectorDescriptor => ({
   storageType: requireString(vector, "storageType"),
   pathOrInlineDv: requireString(vector, "pathOrInlineDv"),
@@ -33,25 +42,23 @@ export const parseVectorDescriptor = (vector: unknown): VectorDescriptor => ({
 });
 
 const PORTABLE_MAGIC = 1681511377;
-/** @limit Data files | A deletion vector of Delta Lake | {size} */
+/** @limit Data files | A deletion vector | {size} */
 const MAX_VECTOR_BYTES = 32 * 1024 * 1024;
-/**
- * Max rows of a file with a vector. Each takes one bit of memory.
- * @limit Data files | Rows of a file with a deletion vector | {count}
- */
-const MAX_ROWS = 250_000_000;
 /** Vector files that are kept open, since a commit writes the vectors of many data files into one. */
 const MAX_OPEN_FILES = 8;
+/** The length before a stored vector, and the checksum behind it. */
+const FRAME_BYTES = 8;
 const UUID_CHARACTERS = 20;
 const Z85 = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ.-:+=^!/*?&<>()[]{}@%$#";
 
-/** Reads the deletion vectors of one Delta Lake table. */
+/** Reads the deletion vectors of one table. Delta Lake and Iceberg store them alike. */
 export class DeletionVectors {
   private readonly sources = new BoundedMap<string, ByteSource>(MAX_OPEN_FILES);
 
   constructor(
     private readonly files: Files,
     private readonly root: string,
+    private readonly location?: string,
   ) {}
 
   /**
@@ -70,27 +77,38 @@ export class DeletionVectors {
       const deleted = decodeVector(bytes, rows);
       return deleted.count === vector.cardinality ? deleted : missing("cardinality");
     } catch (error) {
-      throw new DecodeError(
-        text("Its deletion vector in {0} cannot be read. {1}", written ?? "_delta_log", skipReason(error)),
-      );
+      throw explainUnread(written ?? "_delta_log", error);
     }
   }
 
-  /** In a file, a vector stands between its length and its checksum, of four bytes each. */
+  /** Like `read`, for a blob of Iceberg's Puffin file. */
+  async readBlob({ written, offset, length, rows: cardinality }: VectorBlob, rows: number, signal: AbortSignal) {
+    try {
+      if (length < FRAME_BYTES) missing("content_size_in_bytes");
+      const deleted = decodeVector(await this.readStored(written, offset, length - FRAME_BYTES, signal), rows);
+      return deleted.count === cardinality ? deleted : missing("record_count");
+    } catch (error) {
+      throw explainUnread(written, error);
+    }
+  }
+
   private async readStored(written: string, offset: number, size: number, signal: AbortSignal): Promise<Uint8Array> {
-    const path = resolveInside(this.root, written);
+    const path = resolveInside(this.root, written, this.location);
     if (path === undefined) throw new DecodeError(OUTSIDE);
     if (size > MAX_VECTOR_BYTES) throw metadataTooLarge(MAX_VECTOR_BYTES);
     const source = this.sources.get(path) ?? (await this.files.open(path, 0, signal));
     this.sources.set(path, source);
-    if (offset + size + 8 > source.size) throw endsEarly(source.size);
-    const reader = new Reader(await source.read(offset, size + 8, signal));
+    if (offset + size + FRAME_BYTES > source.size) throw endsEarly(source.size);
+    const reader = new Reader(await source.read(offset, size + FRAME_BYTES, signal));
     if (reader.uint32() !== size) missing("sizeInBytes");
     const bytes = reader.take(size);
     if (reader.uint32() !== crc32(bytes)) throw checksumMismatch(offset);
     return bytes;
   }
 }
+
+const explainUnread = (file: string, error: unknown): DecodeError =>
+  new DecodeError(text("Its deletion vector in {0} cannot be read. {1}", file, skipReason(error)));
 
 /** Undefined for a vector that is stored in the log. */
 function findVectorFile({ storageType, pathOrInlineDv: written }: VectorDescriptor): string | undefined {
@@ -104,8 +122,7 @@ function findVectorFile({ storageType, pathOrInlineDv: written }: VectorDescript
 
 /** A vector has one bitmap for each 2^32 rows, so a file within the limit needs only the first. */
 function decodeVector(bytes: Uint8Array, rows: number): DeletedRows {
-  if (!(rows >= 0 && rows <= MAX_ROWS))
-    throw new LimitError(text("The data file has more than {0} rows.", count(MAX_ROWS)));
+  checkStoredRows(rows);
   const reader = new Reader(bytes);
   if (reader.uint32(true) !== PORTABLE_MAGIC) throw reader.error(0);
   const bitmaps = Number(reader.uint64(true));

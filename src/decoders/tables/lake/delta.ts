@@ -1,6 +1,5 @@
 import type { Gap } from "../../../core/contract/coverage";
 import type { TableRemark } from "../../../core/contract/search";
-import { gap } from "../../../core/coverage";
 import { text, verbatim } from "../../../core/text";
 import type { Decoded } from "../../../core/values/decoded";
 import { decodedJson } from "../../../core/values/decoded-json";
@@ -12,7 +11,7 @@ import { parseLiteral } from "./literal";
 import { listIn, member, missing, numberIn, requireString, stringIn, timeIn } from "./metadata";
 import { PartitionFolder } from "./partition-folder";
 import type { SchemaField, Snapshot } from "./snapshot";
-import { isRequested, OUTSIDE, type SnapshotRequest } from "./table-log";
+import { isRequested, OUTSIDE, type SnapshotRequest, unsupportedFeatures } from "./table-log";
 
 const MAX_READER_VERSION = 3;
 
@@ -78,6 +77,7 @@ function readSchema({ metaData = missing("metaData"), protocol = missing("protoc
 
 function buildSnapshot(request: SnapshotRequest, state: DeltaState, gaps: readonly Gap[]): Snapshot {
   const { version, added, commitInfo, protocol } = state;
+  checkProtocol(protocol);
   const { schema, fields, partitions } = readSchema(state);
   const vectors = new DeletionVectors(request.files, request.root);
   return {
@@ -92,7 +92,7 @@ function buildSnapshot(request: SnapshotRequest, state: DeltaState, gaps: readon
       at: timeIn(commitInfo, "inCommitTimestamp") ?? timeIn(commitInfo, "timestamp"),
     },
     remarks: partitions.flatMap((field) => explainZone(field, state) ?? []),
-    gaps: [...unapplied(protocol), ...gaps],
+    gaps,
   };
 }
 
@@ -136,7 +136,7 @@ function buildPart(
     size,
     keys,
     rows: rows !== undefined && rows >= deleted ? rows - deleted : undefined,
-    readDeleted: vector && ((stored, signal) => vectors.read(vector, stored, signal)),
+    readDeleted: vector && (({ total = 0 }, signal) => vectors.read(vector, total, signal)),
   };
   return isOutside ? skip(part, OUTSIDE) : part;
 }
@@ -169,16 +169,9 @@ function explainZone(field: SchemaField, { added, deltaRsCommits }: DeltaState):
   };
 }
 
-function* unapplied(protocol: unknown): Generator<Gap> {
+function checkProtocol(protocol: unknown): void {
   const version = numberIn(protocol, "minReaderVersion") ?? missing("minReaderVersion");
   const unknown = listIn(protocol, "readerFeatures").filter((feature) => !KNOWN_FEATURES.has(feature));
   if (version > MAX_READER_VERSION) unknown.push(`minReaderVersion ${version}`);
-  if (unknown.length > 0)
-    yield gap(
-      text(
-        "Rows may be wrong or missing: these {0} features are not supported: {1}.",
-        "Delta Lake",
-        unknown.join(", "),
-      ),
-    );
+  if (unknown.length > 0) throw unsupportedFeatures(unknown);
 }

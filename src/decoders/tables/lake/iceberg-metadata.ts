@@ -1,3 +1,4 @@
+import { type Text, text } from "../../../core/text";
 import type { Decoded } from "../../../core/values/decoded";
 import { decompressedSource } from "../../compression/stream";
 import { decodeJson } from "../../values/json";
@@ -19,38 +20,71 @@ import { isIcebergMetadata } from "./table-root";
 interface Candidate extends MetadataFile {
   readonly name: string;
   readonly version: number;
+  readonly modified?: number;
 }
 
 export interface ChosenMetadata {
   readonly name: string;
   readonly metadata: Decoded;
-  /** true: another file may be the current one */
-  readonly isAmbiguous: boolean;
+  /** Why another file may be the current one. */
+  readonly doubt?: Text;
 }
 
-/** files outside the history of the highest version that are compared with it */
-const MAX_RIVALS = 4;
+/** The most files outside the history of the highest version that are compared with it. */
+const MAX_RIVALS = 8;
 
 /**
  * Chooses the current metadata file without a catalog: the highest version. `version-hint.text` is written after a
- * commit and may lag behind. A version occurs twice after a failed commit, or if the table was dropped and created
- * again in the same place; then the latest update wins.
+ * commit and may lag behind. A failed commit repeats a version, and a table that was dropped and created again in the
+ * same place begins anew with another UUID. In both cases, the latest update wins.
  */
 export async function chooseMetadata(request: SnapshotRequest): Promise<ChosenMetadata> {
   const all = await candidates(request);
-  const [highest = missing("metadata.json"), ...others] = all;
+  const [highest = missing("metadata.json")] = all;
   let chosen = await read(request, highest);
-  const log = listIn(chosen.metadata, "metadata-log");
-  const history = new Set(log.map((entry) => stringIn(entry, "metadata-file")?.split("/").at(-1)));
-  const repeated = new Set(others.filter((one, at) => one.version === all[at]?.version).map(({ version }) => version));
-  const rivals = others.filter(({ name, version }) => repeated.has(version) && !history.has(name));
-  for (const file of rivals.slice(0, MAX_RIVALS)) {
+  const uuid = readUuid(chosen.metadata);
+  const known = new Set([highest.name, ...listHistory(chosen.metadata)]);
+  const byVersion = Map.groupBy(all, ({ version }) => version);
+  const isRepeated = ({ version }: Candidate) => (byVersion.get(version)?.length ?? 0) > 1;
+  const numbered = all.filter(({ version }) => version >= 0);
+  // The last file of another table repeats a version, or precedes a gap, or adjoins the known history. A long history
+  // is not read through.
+  const suspects = [
+    ...numbered.filter(({ name }) => !known.has(name)).slice(0, 1),
+    ...numbered.toSorted((one, other) => (other.modified ?? 0) - (one.modified ?? 0)).slice(0, 1),
+    ...numbered.filter((file) => isRepeated(file) || !byVersion.has(file.version + 1)),
+  ];
+  let hasOtherTable = false;
+  let rivals = 0;
+  for (const file of suspects) {
+    if (known.has(file.name) || rivals++ >= MAX_RIVALS) continue;
+    known.add(file.name);
     // A failed commit may have left an unreadable file.
     const rival = await read(request, file).catch(skipReason);
-    if ("metadata" in rival && updated(rival.metadata) > updated(chosen.metadata)) chosen = rival;
+    if (!("metadata" in rival)) continue;
+    for (const name of listHistory(rival.metadata)) known.add(name);
+    const own = readUuid(rival.metadata);
+    const isOther = own !== undefined && uuid !== undefined && own !== uuid;
+    hasOtherTable ||= isOther;
+    if ((isOther || isRepeated(file)) && updated(rival.metadata) > updated(chosen.metadata)) chosen = rival;
   }
-  return { ...chosen, isAmbiguous: chosen.name !== highest.name || repeated.has(highest.version) };
+  if (hasOtherTable) return { ...chosen, doubt: explainTables(chosen.name) };
+  return chosen.name !== highest.name || isRepeated(highest) ? { ...chosen, doubt: explainFiles(chosen.name) } : chosen;
 }
+
+const explainFiles = (name: string): Text =>
+  text("Only the catalog knows which of several Iceberg metadata files is current. The newest is shown: {0}.", name);
+
+const explainTables = (name: string): Text =>
+  text(
+    "The folder has the metadata of more than one Iceberg table. The one that was changed last is shown: {0}.",
+    name,
+  );
+
+const readUuid = (metadata: Decoded): string | undefined => stringIn(metadata, "table-uuid");
+
+const listHistory = (metadata: Decoded): readonly string[] =>
+  listIn(metadata, "metadata-log").flatMap((entry) => stringIn(entry, "metadata-file")?.split("/").at(-1) ?? []);
 
 const updated = (metadata: Decoded): number => numberIn(metadata, "last-updated-ms") ?? 0;
 
@@ -59,9 +93,9 @@ async function candidates({ files, root, signal }: SnapshotRequest): Promise<rea
   const folder = joinPath(root, "metadata");
   return (await files.list(folder, signal))
     .filter(isIcebergMetadata)
-    .map(({ name, size }) => {
+    .map(({ name, size, modified }) => {
       const [, version = -1] = /^v?(\d+)(?:-[\da-f-]{36})?\./.exec(name) ?? [];
-      return { name, size, path: joinPath(folder, name), version: Number(version) };
+      return { name, size, modified, path: joinPath(folder, name), version: Number(version) };
     })
     .sort((a, b) => b.version - a.version);
 }

@@ -13,9 +13,43 @@ export function currentSchema(metadata: Decoded): Pick<Snapshot, "fields" | "sch
   const schema =
     listIn(metadata, "schemas").find((one) => numberIn(one, "schema-id") === id) ?? member(metadata, "schema");
   if (!(schema instanceof Map)) return missing("current-schema-id");
-  const mapping = parseJson(stringIn(member(metadata, "properties"), "schema.name-mapping.default") ?? "[]");
-  return { fields: parseFields(schema, new Map(mappedNames(mapping))), schema: decodedJson(schema) };
+  return { fields: parseFields(schema, readNameMapping(metadata)), schema: decodedJson(schema) };
 }
+
+/**
+ * For each field ID, its column with only the structs that lead to it. An equality delete still applies after its column
+ * was dropped, so the latest schema with that field counts.
+ */
+export function findKeyFields(metadata: Decoded, ids: readonly number[]): readonly SchemaField[] {
+  const current = currentSchema(metadata).fields;
+  const findDropped = (id: number): SchemaField => {
+    const mapping = readNameMapping(metadata);
+    for (const schema of listIn(metadata, "schemas").toReversed()) {
+      const field = selectField(parseFields(schema, mapping), id);
+      // Its name may be that of another column now, whose partition values are not its own.
+      if (field) return { ...field, name: "" };
+    }
+    return missing("equality_ids");
+  };
+  return ids.map((id) => selectField(current, id) ?? findDropped(id));
+}
+
+function selectField(fields: readonly SchemaField[], id: number): SchemaField | undefined {
+  for (const field of fields) {
+    if (field.id === id && field.fields.length === 0) return field;
+    const inner = field.type === "struct" ? selectField(field.fields, id) : undefined;
+    if (inner)
+      return {
+        ...field,
+        fields: [inner],
+        initial: field.initial instanceof Map ? (field.initial.get(`${inner.id}`) ?? inner.initial) : null,
+      };
+  }
+  return undefined;
+}
+
+const readNameMapping = (metadata: Decoded): NameMapping =>
+  new Map(mappedNames(parseJson(stringIn(member(metadata, "properties"), "schema.name-mapping.default") ?? "[]")));
 
 function* mappedNames(mapping: unknown): Generator<readonly [number | undefined, readonly string[]]> {
   for (const field of Array.isArray(mapping) ? mapping : []) {

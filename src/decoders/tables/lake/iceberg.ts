@@ -1,10 +1,12 @@
 import { gap } from "../../../core/coverage";
-import { count, type Text, text, verbatim } from "../../../core/text";
+import { count, text, verbatim } from "../../../core/text";
 import type { Decoded } from "../../../core/values/decoded";
 import { DecodeError } from "../../budget";
 import { resolveInside } from "../directory/paths";
 import { type Part, skip } from "../parts";
-import { type ChosenMetadata, chooseMetadata } from "./iceberg-metadata";
+import { findReferencedPath, IcebergDeletes, type ManifestEntry } from "./iceberg-deletes";
+import { chooseMetadata } from "./iceberg-metadata";
+import { listPartitionValues, readPartitionSpec } from "./iceberg-partitions";
 import { currentSchema } from "./iceberg-schema";
 import {
   forEachFile,
@@ -20,7 +22,7 @@ import {
 } from "./metadata";
 import { PartitionFolder } from "./partition-folder";
 import type { SchemaField, Snapshot } from "./snapshot";
-import { checkFileCount, isRequested, OUTSIDE, type SnapshotRequest } from "./table-log";
+import { checkFileCount, isRequested, OUTSIDE, type SnapshotRequest, unsupportedFeatures } from "./table-log";
 
 const MAX_FORMAT_VERSION = 3;
 /** `status` of a manifest entry whose file was removed */
@@ -30,28 +32,33 @@ const DATA = 0;
 
 interface Manifest extends MetadataFile {
   readonly specId?: number;
+  /** The sequence number that its new entries inherit. */
+  readonly sequence?: number;
+  readonly hasDeletes?: boolean;
 }
+
+const MANIFEST_FIELDS = ["manifest_path", "partition_spec_id", "sequence_number", "content"];
 
 /** The current snapshot of an Iceberg table's main branch. */
 export async function icebergSnapshot(request: SnapshotRequest): Promise<Snapshot> {
-  const chosen = await chooseMetadata(request);
-  const { metadata, name } = chosen;
+  const { metadata, name, doubt } = await chooseMetadata(request);
+  const version = numberIn(metadata, "format-version") ?? missing("format-version");
+  if (version > MAX_FORMAT_VERSION) throw unsupportedFeatures([`format-version ${version}`]);
   const { fields, schema } = currentSchema(metadata);
   const snapshot = currentSnapshot(metadata);
   const manifests = snapshot ? await listManifests(request, metadata, snapshot) : [];
   const { parts, gaps, dataFiles, deleteFiles } = await readManifests(request, metadata, manifests, fields);
-  const warnings = [...metadataWarnings(chosen)];
-  if (deleteFiles > 0)
-    warnings.push(
-      text(
-        "Iceberg delete files and deletion vectors ({0}) are not applied: deleted rows may still be shown.",
-        count(deleteFiles),
-      ),
-    );
+  const warnings = doubt ? [doubt] : [];
   // Avro that is cut between two blocks looks complete.
-  const expected = Number(stringIn(member(snapshot, "summary"), "total-data-files"));
-  if (dataFiles < expected)
-    warnings.push(text("The Iceberg manifests list only {0} of {1} data files.", count(dataFiles), count(expected)));
+  const readTotal = (name: string) => Number(stringIn(member(snapshot, "summary"), name));
+  const allData = readTotal("total-data-files");
+  const allDeletes = readTotal("total-delete-files");
+  if (deleteFiles < allDeletes)
+    throw new DecodeError(
+      text("The Iceberg manifests list only {0} of {1} delete files.", count(deleteFiles), count(allDeletes)),
+    );
+  if (dataFiles < allData)
+    warnings.push(text("The Iceberg manifests list only {0} of {1} data files.", count(dataFiles), count(allData)));
   const facts = [{ label: text("Metadata file"), value: verbatim(name) }];
   if (snapshot) facts.push({ label: text("Snapshot"), value: verbatim(String(member(snapshot, "snapshot-id"))) });
   const commit = {
@@ -71,21 +78,6 @@ function currentSnapshot(metadata: Decoded): unknown {
   );
 }
 
-function* metadataWarnings({ metadata, name, isAmbiguous }: ChosenMetadata): Generator<Text> {
-  const version = numberIn(metadata, "format-version") ?? missing("format-version");
-  if (version > MAX_FORMAT_VERSION)
-    yield text(
-      "Rows may be wrong or missing: these {0} features are not supported: {1}.",
-      "Iceberg",
-      `format-version ${version}`,
-    );
-  if (isAmbiguous)
-    yield text(
-      "Only the catalog knows which of several Iceberg metadata files is current. The newest is shown: {0}.",
-      name,
-    );
-}
-
 async function listManifests(
   request: SnapshotRequest,
   metadata: Decoded,
@@ -100,9 +92,14 @@ async function listManifests(
   if (member(snapshot, "manifests")) return listIn(snapshot, "manifests").map((path) => fileAt(String(path)));
   const manifests: Manifest[] = [];
   await forEachFile(request, [fileAt(requireString(snapshot, "manifest-list"))], async (source) => {
-    for await (const entry of records(source, "avro", ["manifest_path", "partition_spec_id"], request.signal)) {
-      const specId = numberIn(entry, "partition_spec_id");
-      checkFileCount(manifests.push({ ...fileAt(requireString(entry, "manifest_path")), specId }));
+    for await (const entry of records(source, "avro", MANIFEST_FIELDS, request.signal)) {
+      const manifest = {
+        ...fileAt(requireString(entry, "manifest_path")),
+        specId: numberIn(entry, "partition_spec_id"),
+        sequence: numberIn(entry, "sequence_number"),
+        hasDeletes: (member(entry, "content") ?? DATA) !== DATA,
+      };
+      checkFileCount(manifests.push(manifest));
     }
   });
   return manifests;
@@ -114,42 +111,47 @@ async function readManifests(
   manifests: readonly Manifest[],
   fields: readonly SchemaField[],
 ) {
-  const parts: Part[] = [];
+  const data: (Omit<ManifestEntry, "file"> & { readonly part: Part; readonly written: string })[] = [];
+  /** The paths and partitions of `data`. A folder needs only their deletes. */
+  const wanted = new Set<string>();
+  const deletes = new IcebergDeletes(request, metadata);
   const folder = new PartitionFolder(request);
   const counts = { dataFiles: 0, deleteFiles: 0 };
-  await forEachFile(request, manifests, async (source, { specId }) => {
-    const columns = identityColumns(metadata, specId, fields);
-    for await (const entry of records(source, "avro", ["status", "data_file"], request.signal)) {
+  const dataFirst = manifests.toSorted((one, other) => Number(one.hasDeletes ?? 0) - Number(other.hasDeletes ?? 0));
+  await forEachFile(request, dataFirst, async (source, { specId, sequence: inherited = 0, hasDeletes }) => {
+    const spec = readPartitionSpec(metadata, specId, fields);
+    for await (const entry of records(source, "avro", ["status", "sequence_number", "data_file"], request.signal)) {
       if (member(entry, "status") === DELETED) continue;
       const file = member(entry, "data_file");
-      const isData = (member(file, "content") ?? DATA) === DATA;
-      counts[isData ? "dataFiles" : "deleteFiles"]++;
-      if (!isData) continue;
-      const path = resolveInside(request.root, requireString(file, "file_path"), stringIn(metadata, "location"));
-      if (isRequested(request, path)) checkFileCount(parts.push(buildPart(path, file, columns)));
-      else folder.noteOther(path);
+      const scope = {
+        sequence: numberIn(entry, "sequence_number") ?? inherited,
+        partition: spec?.identify(file) ?? "",
+        isUnpartitioned: spec?.isUnpartitioned ?? false,
+      };
+      if ((member(file, "content") ?? DATA) !== DATA) {
+        counts.deleteFiles++;
+        if (!spec) missing("partition_spec_id");
+        if (!hasDeletes || spec.isUnpartitioned || wanted.has(findReferencedPath(file) ?? scope.partition))
+          deletes.add({ ...scope, file });
+        continue;
+      }
+      counts.dataFiles++;
+      const written = requireString(file, "file_path");
+      const path = resolveInside(request.root, written, stringIn(metadata, "location"));
+      if (isRequested(request, path)) {
+        checkFileCount(data.push({ ...scope, written, part: buildPart(path, file, spec?.identityColumns ?? []) }));
+        wanted.add(written).add(scope.partition);
+      } else folder.noteOther(path);
     }
   });
+  if (counts.deleteFiles > 0 && wanted.has("")) missing("partition_spec_id");
+  const parts = data.map((one) => deletes.apply(one.part, one.written, one));
   return { parts, gaps: folder.listGaps(), ...counts };
-}
-
-/** For each field of a partition spec, the column whose unchanged value it holds, if any. */
-function identityColumns(metadata: Decoded, specId: number | undefined, fields: readonly SchemaField[]) {
-  const specs = listIn(metadata, "partition-specs");
-  const spec = specs.find((one) => numberIn(one, "spec-id") === specId);
-  // With the wrong spec, a condition would rule out files by the values of another column.
-  if (!spec && specs.length > 1) return [];
-  return (spec ? listIn(spec, "fields") : listIn(metadata, "partition-spec")).map((one) =>
-    member(one, "transform") === "identity"
-      ? fields.find(({ id }) => id === member(one, "source-id"))?.name
-      : undefined,
-  );
 }
 
 /** @param path undefined for a file outside the table */
 function buildPart(path: string | undefined, file: unknown, columns: readonly (string | undefined)[]): Part {
-  const partition = member(file, "partition");
-  const values: readonly Decoded[] = partition instanceof Map ? [...partition.values()] : [];
+  const values = listPartitionValues(file);
   const part = {
     path: path ?? requireString(file, "file_path"),
     size: numberIn(file, "file_size_in_bytes") ?? 0,

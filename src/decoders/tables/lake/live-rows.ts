@@ -1,3 +1,4 @@
+import { text } from "../../../core/text";
 import { DecodeError } from "../../budget";
 import type { Batch, ItemVector, LeafVector, SearchedVector } from "../../column-scan";
 import { type Row, type Rows, rowPage, type Table } from "../../table";
@@ -7,10 +8,12 @@ import type { DeletedRows } from "./deleted-rows";
 /** Max deleted rows that one read decodes in order to reach the live ones behind them. */
 const MAX_EXTRA_ROWS = 1_000;
 
-/** A data file without its deleted rows. The file must know its number of rows, as Parquet does. */
+const TOO_FEW_ROWS = text("It has fewer rows than the table's metadata says.");
+
+/** A data file without its deleted rows. */
 export function omitDeletedRows(file: Table, deleted: DeletedRows): Table {
   const { format, columns, schema, facts } = file;
-  const total = (file.total ?? 0) - deleted.count;
+  const total = (file.total ?? deleted.stored ?? 0) - deleted.count;
   const toStoredIndex = (live: number) => deleted.toStoredIndex(live);
   return {
     format,
@@ -37,6 +40,8 @@ export function omitDeletedRows(file: Table, deleted: DeletedRows): Table {
           budget.take(row);
         }
         const { gaps } = page.coverage;
+        // Avro that is cut between two blocks looks complete.
+        if (page.end && page.rows.length === 0 && rows.length === 0) throw new DecodeError(TOO_FEW_ROWS);
         if (gaps.length > 0 || page.rows.length === 0) return rowPage(rows, first + rows.length >= total, ...gaps);
       }
       return rowPage(rows, first + rows.length >= total);

@@ -1,6 +1,7 @@
 // Reads a 32-bit Roaring bitmap in its portable format. Each container has the values that share their upper 16 bits.
 
 import type { Reader } from "../../reader";
+import { setBit } from "./deleted-rows";
 
 const COOKIE_WITHOUT_RUNS = 12346;
 const COOKIE_WITH_RUNS = 12347;
@@ -45,8 +46,4 @@ function readRuns(reader: Reader, container: Uint8Array): void {
     while (from < to && to % 8 !== 0) setBit(container, --to);
     container.fill(0xff, from >>> 3, to >>> 3);
   }
-}
-
-function setBit(bits: Uint8Array, at: number): void {
-  bits[at >>> 3] = (bits[at >>> 3] as number) | (1 << (at & 7));
 }

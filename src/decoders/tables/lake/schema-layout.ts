@@ -4,7 +4,7 @@ import { Decimal, type Decoded } from "../../../core/values/decoded";
 import { decodedJson } from "../../../core/values/decoded-json";
 import { DecodeError } from "../../budget";
 import { findMember } from "../../struct-paths";
-import type { StoredField } from "../../table";
+import type { StoredField, Table } from "../../table";
 import type { CellSource, Convert, Layout, LeafSource } from "../directory/layout";
 import type { Part } from "../parts";
 import type { SchemaField, Snapshot } from "./snapshot";
@@ -29,14 +29,17 @@ export function schemaLayout({ fields, schema, facts, remarks }: Snapshot): Layo
       }
       return cells;
     },
-    bind(file, { keys }) {
-      const stored = file.storedFields?.();
-      if (!stored) throw new DecodeError(text("This is not a supported table format."));
-      if (!hasIds(stored) && fields.every(({ storedNames }) => storedNames.length === 0))
-        throw new DecodeError(text("It has no field ids, and the table has no name mapping."));
-      return fields.map(sourceIn(stored, keys));
-    },
+    bind: (file, { keys }) => bindFields(file, fields, keys),
   };
+}
+
+/** Where a file has these fields of its table. @param keys The values of its partition. */
+export function bindFields(file: Table, fields: readonly SchemaField[], keys?: Part["keys"]): readonly CellSource[] {
+  const stored = file.storedFields?.();
+  if (!stored) throw new DecodeError(text("This is not a supported table format."));
+  if (!hasIds(stored) && fields.every(({ storedNames }) => storedNames.length === 0))
+    throw new DecodeError(text("It has no field ids, and the table has no name mapping."));
+  return fields.map(sourceIn(stored, keys));
 }
 
 /**

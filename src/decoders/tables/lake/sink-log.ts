@@ -8,13 +8,7 @@ import { DecodeError, isDamage } from "../../budget";
 import { decodeJson } from "../../values/json";
 import { joinPath, resolveInside } from "../directory/paths";
 import { forEachFile, type MetadataFile, missing, numberIn, readLines, requireString } from "./metadata";
-import { checkFileCount, isRequested, type SnapshotRequest, type TableCommit } from "./table-log";
-
-export interface SinkLog {
-  /** The size of each committed file, by its path. */
-  readonly sizes: ReadonlyMap<string, number>;
-  readonly commit: TableCommit;
-}
+import { type CommittedFiles, checkFileCount, isRequested, OUTSIDE, type SnapshotRequest } from "./table-log";
 
 interface BatchFile extends MetadataFile {
   readonly batch: number;
@@ -26,7 +20,7 @@ interface BatchFile extends MetadataFile {
 const BATCH_NAME = /^(\d{1,15})(\.compact)?$/;
 
 /** Rejects with a `DecodeError` that names the file of the log which is missing or damaged. */
-export async function readSinkLog(request: SnapshotRequest): Promise<SinkLog> {
+export async function readSinkLog(request: SnapshotRequest): Promise<CommittedFiles> {
   const batches = await listBatches(request);
   try {
     return await readBatches(request, batches);
@@ -56,14 +50,15 @@ async function listBatches({ files, root, signal }: SnapshotRequest): Promise<re
   return needed.reverse();
 }
 
-async function readBatches(request: SnapshotRequest, batches: readonly BatchFile[]): Promise<SinkLog> {
+async function readBatches(request: SnapshotRequest, batches: readonly BatchFile[]): Promise<CommittedFiles> {
   const sizes = new Map<string, number>();
+  const dataFiles = new DataFiles(request);
   await forEachFile(request, batches, async (source) => {
     const lines = readLines(source, request.signal);
     if (String((await lines.next()).value).trim() !== "v1") missing("v1");
     for await (const line of lines) {
       const entry = decodeJson(line);
-      const path = resolveDataFile(request.root, percentDecoded(requireString(entry, "path")));
+      const path = await dataFiles.resolve(percentDecoded(requireString(entry, "path")));
       if (isRequested(request, path)) checkFileCount(sizes.set(path, numberIn(entry, "size") ?? missing("size")).size);
     }
   });
@@ -71,13 +66,41 @@ async function readBatches(request: SnapshotRequest, batches: readonly BatchFile
   return { sizes, commit: { version: latest?.batch, at: latest?.modified } };
 }
 
-function resolveDataFile(root: string, written: string): string {
-  const path = resolveInside(root, written);
-  if (path !== undefined) return path;
-  throw new DecodeError(
-    text(
-      "It lists {0}, which is outside this directory. Spark does not find the files of a moved or copied sink.",
-      written,
-    ),
-  );
+/** Finds the files of a log, which has their absolute paths, even if the sink was moved or copied. */
+class DataFiles {
+  private top: Promise<ReadonlySet<string>> | undefined;
+
+  constructor(private readonly request: SnapshotRequest) {}
+
+  /** A sink has only partition folders, but its own name may look like one. */
+  async resolve(written: string): Promise<string> {
+    const { root } = this.request;
+    const inside = resolveInside(root, written);
+    if (inside?.slice(joinPath(root, "").length).split("/").slice(0, -1).every(isPartition)) return inside;
+    const names = written.split("/");
+    const name = names.pop() ?? "";
+    const folders = names.slice(names.findLastIndex((folder) => !isPartition(folder)) + 1);
+    const columns = await this.listTopColumns();
+    const start = folders.findIndex((folder) => columns.has(toColumn(folder)));
+    const path = resolveInside(root, [...(start < 0 ? [] : folders.slice(start)), name].join("/"));
+    if (path === undefined) throw new DecodeError(text("{0}: {1}", written, OUTSIDE));
+    return path;
+  }
+
+  private listTopColumns(): Promise<ReadonlySet<string>> {
+    const { files, root, signal } = this.request;
+    this.top ??= files.list(root, signal).then(
+      (entries) =>
+        new Set(
+          entries
+            .map(({ name }) => name)
+            .filter(isPartition)
+            .map(toColumn),
+        ),
+    );
+    return this.top;
+  }
 }
+
+const isPartition = (folder: string): boolean => folder.includes("=");
+const toColumn = (folder: string): string => folder.slice(0, folder.indexOf("="));

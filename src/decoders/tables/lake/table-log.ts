@@ -1,7 +1,7 @@
 // What the readers of Delta's log, Iceberg's manifests and a sink's log have in common.
 
-import { count, text } from "../../../core/text";
-import { LimitError } from "../../budget";
+import { count, type Text, text } from "../../../core/text";
+import { DecodeError, LimitError } from "../../budget";
 import type { Files } from "../directory/files";
 import { isBelow } from "../directory/paths";
 
@@ -15,6 +15,15 @@ export interface TableCommit {
   readonly operation?: string;
   /** In milliseconds since 1970. */
   readonly at?: number;
+}
+
+/** The current files of a table whose metadata has no schema. */
+export interface CommittedFiles {
+  /** The size of each file, by its path. */
+  readonly sizes: ReadonlyMap<string, number>;
+  readonly commit: TableCommit;
+  /** True if a folder such as `day=2026-01-02` does not have the value of that column. */
+  readonly ignoresFolderNames?: boolean;
 }
 
 export interface SnapshotRequest {
@@ -31,8 +40,18 @@ export const isRequested = ({ root, folder }: SnapshotRequest, path: string | un
 
 export const OUTSIDE = text("It is outside the table's directory, so it is not read.");
 
+export const explainPart = (format: string, root: string): Text =>
+  text(
+    "This is not the state of the {0} table at {1}, which may have deleted or replaced these rows. For that, open the table's directory.",
+    format,
+    root || "/",
+  );
+
+export const unsupportedFeatures = (names: readonly unknown[]): DecodeError =>
+  new DecodeError(text("It uses features that are not supported: {0}.", names.join(", ")));
+
 /**
- * @limit Data files | Files of a Delta Lake or Iceberg snapshot, or of a streaming sink, in the opened folder |
+ * @limit Data files | Files of a Delta Lake, Iceberg or Hudi table, or of a streaming sink, in the opened folder |
  * {count}
  */
 const MAX_FILES = 100_000;

@@ -1,10 +1,10 @@
-import { SINK_LOG } from "../../../core/frameworks/hadoop-output";
+import { isHidden, SINK_LOG } from "../../../core/frameworks/hadoop-output";
 import { type FileEntry, type Files, skipReason } from "../directory/files";
 import { joinPath } from "../directory/paths";
 
 /** A format whose metadata says which data files are current. */
 export interface LakeFormat {
-  readonly name: "Delta Lake" | "Iceberg" | "Hudi" | "Spark Structured Streaming";
+  readonly name: "Delta Lake" | "Iceberg" | "Hudi" | "Paimon" | "Spark Structured Streaming";
   /** The folder of its metadata. */
   readonly folder: string;
 }
@@ -19,6 +19,7 @@ const FORMATS: readonly LakeFormat[] = [
   { name: "Delta Lake", folder: "_delta_log" },
   { name: "Iceberg", folder: "metadata" },
   { name: "Hudi", folder: ".hoodie" },
+  { name: "Paimon", folder: "snapshot" },
   FILE_SINK,
 ];
 
@@ -27,6 +28,12 @@ export type Folders = Pick<Files, "list" | "isDirectory">;
 export interface TableRoot {
   readonly path: string;
   readonly format: LakeFormat;
+}
+
+/** Whether a folder has a table's metadata or other files that are no rows of it, such as a checkpoint. */
+export function isBesideData({ path, format }: TableRoot, folder: string): boolean {
+  const [name = ""] = folder.slice(path.length).split("/").filter(Boolean);
+  return name === format.folder || (isHidden(name) && name !== "__HIVE_DEFAULT_PARTITION__");
 }
 
 export const isIcebergMetadata = ({ name }: FileEntry): boolean => /^[^.].*\.metadata\.json(\.gz)?$/.test(name);
@@ -49,14 +56,17 @@ export async function findTable(
 }
 
 /**
- * Whether a path may belong to a streaming sink. A sink writes only into its partitions and its log. Another folder
- * below it, such as a checkpoint, is not a part of it.
+ * Whether a path may belong to a table with this metadata folder. A sink writes only into its partitions and its log, so
+ * another folder below it, such as a checkpoint, is not a part of it. Paimon writes into partitions and buckets.
  */
-const mayBeInSink = (relative: string): boolean =>
-  relative
+function mayBelong(metadata: string, relative: string): boolean {
+  const folders = relative
     .split("/")
     .slice(1, -1)
-    .every((folder) => folder.includes("=") || folder === SINK_LOG);
+    .filter((folder) => !folder.includes("="));
+  if (metadata === SINK_LOG) return folders.every((folder) => folder === SINK_LOG);
+  return metadata !== "snapshot" || folders.every((folder) => folder.startsWith("bucket-"));
+}
 
 /**
  * The nearest table that contains a file or folder. Ancestors are probed rather than listed, since they may be huge.
@@ -70,9 +80,7 @@ export async function tableAbove(files: Folders, inner: string, signal: AbortSig
         files,
         path,
         signal,
-        async (name) =>
-          (name !== SINK_LOG || mayBeInSink(inner.slice(path.length))) &&
-          files.isDirectory?.(joinPath(path, name), signal),
+        async (name) => mayBelong(name, inner.slice(path.length)) && files.isDirectory?.(joinPath(path, name), signal),
       );
       return format && { path, format };
     }),
@@ -93,6 +101,7 @@ async function detect(
     // A failure counts only if no earlier format was found.
     if (answer?.status === "rejected") throw answer.reason;
     if (!answer?.value) continue;
+    if (format.name === "Paimon" && !((await has("manifest")) && (await has("schema")))) continue;
     if (format.name !== "Iceberg") return format;
     // Any directory may have a folder named "metadata". If it is inaccessible, Iceberg's layout is reason to warn.
     const entries = await files.list(joinPath(path, format.folder), signal).catch(skipReason);

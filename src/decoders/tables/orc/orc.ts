@@ -53,6 +53,7 @@ export async function openOrc(source: ByteSource, signal: AbortSignal): Promise<
   return {
     format: ["orc"],
     hasInstants: times.hasInstants,
+    hasAcidChanges: hasAcidChanges(footer),
     storedFields: () => orcFields(footer.messages(4)),
     columns,
     total,
@@ -97,6 +98,10 @@ function isLegacyCalendar(footer: Fields): boolean {
 /** Spark names its version in `Footer.metadata`. */
 const isFromSpark = (footer: Fields): boolean =>
   footer.messages(5).some((item) => item.texts(1)[0] === "org.apache.spark.version");
+
+/** Hive counts the inserts, updates and deletes of a file in `Footer.metadata`, as in `2,0,1`. */
+const hasAcidChanges = (footer: Fields): boolean =>
+  footer.messages(5).some((item) => item.texts(1)[0] === "hive.acid.stats" && !item.texts(2)[0]?.endsWith(",0,0"));
 
 /** Each type stands behind the one that holds it. Types that lead back to themselves would be followed without an end. */
 function isTree(types: readonly OrcType[]): boolean {
