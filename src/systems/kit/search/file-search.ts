@@ -7,10 +7,11 @@ import { addCoverage, coverageOf, gap } from "../../../core/coverage";
 import { TimeSlice, withDeadline } from "../../../core/deadline";
 import { text } from "../../../core/text";
 import type { DetectedText } from "../../../decoders/table";
-import { explainExclusion, isAuxiliary, layoutWarning } from "../../../decoders/tables/directory/conventions";
+import { explainExclusion, isAuxiliary } from "../../../decoders/tables/directory/conventions";
 import { type FileEntry, type Files, gapAt, skipReason } from "../../../decoders/tables/directory/files";
 import { isBelow, joinPath } from "../../../decoders/tables/directory/paths";
 import type { CurrentFiles } from "../../../decoders/tables/lake/current-files";
+import { findAcidMerge, selectAcidEntries } from "../../../decoders/tables/lake/hive-acid";
 import { formatAt, tableAbove } from "../../../decoders/tables/lake/table-root";
 import { clusterFolder } from "../cluster-files";
 import { RecentCache } from "../recent-cache";
@@ -96,9 +97,8 @@ function currentFilesView(
         table = { path, loading: Promise.resolve(pinned.get(path) ?? loadCurrentFiles(files, path, signal)) };
       const inside = tableAt(path);
       if (!inside) {
-        const why = layoutWarning(folders.map(({ name }) => name));
-        const listed = isCount ? keepDataFiles(page, path) : page;
-        return why ? withGaps(listed, [gap(why)]) : listed;
+        const kept = await keepAcidState(files, page, path, Boolean(request.cursor ?? page.next), signal);
+        return isCount ? keepDataFiles(kept, path) : kept;
       }
       const isOlderThanLog = !inside.loaded;
       try {
@@ -142,6 +142,21 @@ async function detectSharedText(files: Files, folder: string, as: readonly strin
     skipReason(error);
     return {};
   }
+}
+
+/**
+ * Leaves out the folders that Hive has compacted, or all of them if they need a merge.
+ * @param hasPages True if the page is only a part of the listing.
+ */
+async function keepAcidState(files: Files, page: Page, folder: string, hasPages: boolean, signal: AbortSignal) {
+  const listed = page.nodes.map(toFileEntry);
+  const onPage = selectAcidEntries(listed);
+  if (!onPage) return page;
+  const current = hasPages ? (selectAcidEntries(await files.list(folder, signal)) ?? []) : onPage;
+  const why = await findAcidMerge(files, folder, current, signal).catch(skipReason);
+  const names = new Set(why ? [] : current.map(({ name }) => name));
+  const nodes = page.nodes.filter((_, at) => names.has(listed[at]?.name ?? ""));
+  return withGaps({ ...page, nodes }, why ? [gap(why)] : []);
 }
 
 /** Leaves out what the table of a directory leaves out, such as the files of unfinished jobs. */

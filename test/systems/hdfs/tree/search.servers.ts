@@ -86,7 +86,7 @@ describe("a search of table folders", () => {
     await write("json-sink/_spark_metadata/1", `${contents["_spark_metadata/1"]}`.slice(0, -1));
     const damaged = await search("json-sink", { text: "blockSize" });
     assert.deepEqual(damaged.names, []);
-    assert.match(damaged.why, /not applied.*_spark_metadata\/1: /);
+    assert.match(damaged.why, /cannot be determined.*_spark_metadata\/1: /);
   });
 
   it("finds renamed columns, and names a file of the snapshot that is missing", async () => {
