@@ -1,12 +1,12 @@
 // Where names are data, a table has far more columns than any of its rows or files. Such a row leaves holes for the cells
 // that it lacks, so that it costs what it contains.
 
-/** An array has no holes below this index, since small arrays are faster without them. */
+/** An array up to this length has no holes, since small arrays are faster without them. */
 export const DENSE_LENGTH = 256;
 
-/** Sets an item. @param absent fills the places before it, as far as the array is dense */
+/** Sets an item. @param absent fills the places before it, if the array stays dense */
 export function setItem<Item>(items: Item[], index: number, item: Item, absent: Item): void {
-  for (const end = Math.min(index, DENSE_LENGTH); items.length < end;) items.push(absent);
+  if (index < DENSE_LENGTH) while (items.length < index) items.push(absent);
   items[index] = item;
 }
 

@@ -35,7 +35,7 @@ describe("a table in which each row has a name of its own", () => {
         NEVER,
       )) {
         if (count === 0) continue;
-        assert.ok(Object.keys(row?.(count - 1) ?? assert.fail()).length < 300 && searched.length < 3);
+        assert.ok(Object.keys(row?.(count - 1) ?? assert.fail()).length <= 256 && searched.length < 3);
         scanned += count;
       }
       assert.equal(scanned, rows);

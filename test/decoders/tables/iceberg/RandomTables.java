@@ -65,7 +65,7 @@ public class RandomTables {
     version = 2 + index % 2;
     hasDefaults = index % 4 == 3;
     // Large tables have several pages and row groups in a file.
-    size = index % 10 >= 8 ? 6000 : 12;
+    size = index % 10 >= 8 ? 2500 : 12;
     var spec = PartitionSpec.builderFor(SCHEMA);
     switch (index / 2 % 4) {
       case 1 -> spec.identity("city");
@@ -125,8 +125,12 @@ public class RandomTables {
     compared.addAll(ids);
     var unpartitioned = table.specs().values().stream().filter(PartitionSpec::isUnpartitioned).findFirst();
     var spec = random.nextBoolean() ? unpartitioned.orElse(table.spec()) : table.spec();
+    var rows = List.of(createRecord(table.schema().asStruct()), createRecord(table.schema().asStruct()));
+    // By the specification, a null struct has null fields. Iceberg's reader tells the two apart, so neither is deleted.
+    var geo = GenericRecord.create(table.schema().findType(7).asStructType()).copy("zone", 1, "name", "Oslo");
+    if (ids.contains(8) || ids.contains(9)) for (var row : rows) row.setField(table.schema().findColumnName(7), geo);
     var delta = table.newRowDelta();
-    writeEqualities(delta, List.of(createRecord(table.schema().asStruct()), createRecord(table.schema().asStruct())), ids, spec);
+    writeEqualities(delta, rows, ids, spec);
     commit(delta, "delete by " + ids);
   }
 

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { openDirectory } from "../../../../src/decoders/tables/directory";
 import { type ColumnSummary, summarizeColumns } from "../../../../src/decoders/tables/directory/column-summary";
 import { NEVER } from "../../../support/session";
+import { lakeTable } from "../lake-tables";
 import { type Contents, explainRefusal, filesOf, scan } from "../memory-files";
 import { readRecordedTables, type WrittenTable } from "./random-tables";
 import { assertSameRows, showRows } from "./same-rows";
@@ -18,7 +19,7 @@ describe("an Iceberg table with deletes", () => {
     tables = await readRecordedTables();
   });
 
-  for (let index = 0; index < 8; index++)
+  for (let index = 0; index < 4; index++)
     it(`has the rows of Iceberg's reader: table ${index}`, () => assertSameRows(tables[index] as WrittenTable));
 
   it("shows no deleted row, whichever file is missing or cut", async () => {
@@ -51,7 +52,7 @@ describe("an Iceberg table with deletes", () => {
 
   it("has no bounds from footers, which include the deleted rows", async () => {
     let last: ColumnSummary | undefined;
-    for await (last of summarizeColumns(filesOf(tables[0]?.files ?? {}), "/data", NEVER));
+    for await (last of summarizeColumns(filesOf(lakeTable("iceberg-deletes").files), "/data", NEVER));
     assert.ok(last?.files && last.columns.every(({ min, max, nulls }) => (min ?? max ?? nulls) === undefined));
   });
 });

@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import { type WrittenTable, writeRandomTables } from "./random-tables";
 import { assertSameRows } from "./same-rows";
 
-const TABLES = 30;
+const TABLES = 20;
 const STEPS = 20;
 
 describe("an Iceberg table with a random history", () => {

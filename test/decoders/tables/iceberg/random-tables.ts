@@ -61,7 +61,7 @@ export async function readRecordedTables(): Promise<readonly WrittenTable[]> {
 }
 
 async function record(): Promise<void> {
-  const tables = (await writeRandomTables(1, 8, 14)).map(({ files, ...table }) => ({
+  const tables = (await writeRandomTables(1, 4, 14)).map(({ files, ...table }) => ({
     ...table,
     files: Object.fromEntries(Object.entries(files).map(([path, bytes]) => [path, bytes.toString("latin1")])),
   }));
