@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { formatValue } from "../../src/core/values/format-value";
 import { openDirectory } from "../../src/decoders/tables/directory";
 import { CurrentFiles } from "../../src/decoders/tables/lake/current-files";
-import { type Contents, filesOf, scan } from "../decoders/tables/memory-files";
+import { type Contents, explainRefusal, filesOf, scan } from "../decoders/tables/memory-files";
 import { loadWriterTable } from "../decoders/tables/writer-tables";
 import { NEVER, say } from "../support/session";
 import { countTable } from "./count-table";
@@ -92,7 +92,7 @@ describe("the reader features of Delta Lake", () => {
       "columnMapping deletionVectors timestampNtz typeWidening v2Checkpoint vacuumProtocolCheck variantType variantShredding";
     for (const feature of applied.split(" ")) assert.equal(await withFeature(feature), "", feature);
     for (const feature of ["catalogManaged", "catalogOwned-preview"])
-      assert.match(await withFeature(feature), new RegExp(`not supported: ${feature}`));
+      assert.match(await withFeature(feature).catch(explainRefusal), new RegExp(`not supported: ${feature}`));
   });
 
   it("convert the values from before a column was widened", async () => {

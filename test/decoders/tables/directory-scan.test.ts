@@ -67,7 +67,7 @@ describe("a scan of a directory", () => {
     assert.deepEqual([counts[0], counts[1], counts[10], opened, table.total], [1, 2, 18, 31, 60]);
   });
 
-  for (const other of ["_hidden.csv", "_spark_metadata/0"])
+  for (const other of ["_hidden.csv", "inner/_spark_metadata/0"])
     it(`takes a column that a file lacks for absent, also beside ${other}`, async () => {
       const files = filesOf({ "1.csv": "id,city\n1,Oslo\n", [other]: "x", "b.csv": "id,name\n2,Ann\n3,Bo\n" });
       for (const hasScan of [true, false]) {
