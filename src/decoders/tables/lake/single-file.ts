@@ -1,3 +1,4 @@
+import { orUnknown } from "../../../core/failure";
 import { text } from "../../../core/text";
 import type { Table } from "../../table";
 import { isAcidFolder } from "./hive-acid";
@@ -8,7 +9,8 @@ import { type Folders, isBesideData, tableAbove } from "./table-root";
 export async function findOwner(files: Folders, path: string, signal: AbortSignal) {
   const folders = path.split("/").slice(0, -1);
   if (isAcidFolder(folders.at(-1) ?? "")) return { format: "Hive ACID", root: folders.slice(0, -1).join("/") };
-  const table = await tableAbove(files, path, signal);
+  // The file itself may be readable although the folders above are not.
+  const table = await tableAbove(files, path, signal).catch(orUnknown);
   // A file of the metadata has no rows of the table.
   if (!table || isBesideData(table, folders.join("/"))) return undefined;
   return { format: table.format.name, root: table.path };
