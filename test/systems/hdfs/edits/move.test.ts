@@ -37,7 +37,7 @@ describe("renaming a file in HDFS", () => {
         "GET /webhdfs/v1/old?op=GETFILESTATUS",
         "GET /webhdfs/v1/new?op=GETFILESTATUS",
         ...findWriter,
-        ...["_delta_log", "metadata", ".hoodie", "_spark_metadata"].map(
+        ...["_delta_log", "metadata", ".hoodie", "snapshot", "_spark_metadata"].map(
           (name) => `GET /webhdfs/v1/${name}?op=GETFILESTATUS`,
         ),
         ...findWriter,

@@ -98,16 +98,16 @@ describe("a search of table folders", () => {
   });
 
   for (const [folder, marker, warning] of [
-    ["broken-delta", "_delta_log/0.json", /Delta Lake.*deleted/],
-    ["broken-iceberg", "metadata/v1.metadata.json", /Iceberg.*deleted/],
+    ["broken-delta", "_delta_log/0.json", /Delta Lake table cannot be determined/],
+    ["broken-iceberg", "metadata/v1.metadata.json", /Iceberg table cannot be determined/],
     ["plain", "metadata/notes.json", /^$/],
   ] as const)
-    it(`reads all files of a table whose metadata is damaged, and says so: ${folder}`, async () => {
+    it(`skips a table only if its metadata is damaged, and says so: ${folder}`, async () => {
       await write(`${folder}/t/${marker}`, "{}");
       await write(`${folder}/t/data/old`, "bob");
       for (const path of [folder, `${folder}/t`, `${folder}/t/data`]) {
         const { names, why } = await search(path, { text: "bob" });
-        assert.deepEqual(names, ["old"]);
+        assert.deepEqual(names, folder === "plain" ? ["old"] : []);
         assert.match(why ?? "", warning);
       }
     });
