@@ -41,7 +41,10 @@ export async function assertSameRows({ files, columns, rows, history }: WrittenT
   // A diff of thousands of rows would take minutes.
   const assertEqual = (what: string, actual: readonly unknown[], expected: readonly unknown[]) => {
     const at = [...actual, undefined].findIndex((item, index) => !isDeepStrictEqual(item, expected[index]));
-    if (at >= 0) assert.fail(`${what}, item ${at}: ${inspect(actual[at])} instead of ${inspect(expected[at])}\nafter ${history.join("; ")}`);
+    if (at >= 0)
+      assert.fail(
+        `${what}, item ${at}: ${inspect(actual[at])} instead of ${inspect(expected[at])}\nafter ${history.join("; ")}`,
+      );
   };
   const id = columns.indexOf("id");
   const listIds = (some: WrittenTable["rows"]) => some.map((row) => Number(row[id]));
@@ -50,7 +53,11 @@ export async function assertSameRows({ files, columns, rows, history }: WrittenT
   const early = table.total ?? rows.length;
   const pages = await scan(table, rows.length > 1_000 ? 777 : 5);
   assertEqual("pages", showRows(pages.rows), toSet(rows));
-  assertEqual("table", [pages.warning, table.columns.map(({ name }) => name), early, table.total], ["", columns, rows.length, rows.length]);
+  assertEqual(
+    "table",
+    [pages.warning, table.columns.map(({ name }) => name), early, table.total],
+    ["", columns, rows.length, rows.length],
+  );
   const middle = rows.length >> 1;
   assertEqual("jump", (await (await open()).rows(middle, 3, NEVER)).rows, pages.rows.slice(middle, middle + 3));
 
