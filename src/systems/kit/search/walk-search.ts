@@ -13,6 +13,8 @@ import { planSearch } from "./walk-plan";
 /** milliseconds for which an idle search can be continued, and the max number of searches that are kept */
 const CONTINUED = 30 * 60_000;
 const MAX_SEARCHES = 32;
+/** How long a caller may work on the hits of a step, and still count as running. */
+const BETWEEN_STEPS_MS = 5_000;
 
 const REUSED = gap(
   text("The search was continued from an earlier page, so some matches may be missing. Search again."),
@@ -24,6 +26,10 @@ interface KeptSearch {
   readonly mask: object | undefined;
   /** The number of hits that its steps have returned. */
   returned: number;
+  /** The number of steps that run, or whose callers may be about to continue. */
+  steps: number;
+  /** True once a cursor has led to it. Nothing can lead to a search that has ended in its first step. */
+  isContinued?: boolean;
   /** True: a caller has gone back to an earlier cursor, as after a call that failed between two of its steps. */
   hasSkipped?: boolean;
 }
@@ -38,6 +44,8 @@ let lastId = 0;
  */
 export class WalkSearch implements SearchSource {
   private readonly searches = new RecentCache<KeptSearch>(CONTINUED, MAX_SEARCHES);
+  /** The searches that are in a step, or have just returned from one. No other search evicts them. */
+  private readonly running = new Map<string, KeptSearch>();
 
   /** @param createView returns the session as one search sees it */
   constructor(
@@ -52,14 +60,17 @@ export class WalkSearch implements SearchSource {
     const [id = "", before] = (request.cursor ?? `${++lastId}.0`).split(".");
     const mask = request.filter.mask?.version;
     const search: KeptSearch | undefined =
-      request.cursor === undefined ? { walk: this.begin(address, request), mask, returned: 0 } : this.searches.get(id);
+      request.cursor === undefined
+        ? { walk: this.begin(address, request), mask, returned: 0, steps: 0 }
+        : (this.running.get(id) ?? this.searches.get(id));
     if (!search || search.mask !== mask) {
       const what = text("This search has expired and cannot be continued.");
       throw new Failure({ code: "invalid", what, fix: text("Search again.") });
     }
-    // Storing a search again also extends its lifetime.
-    this.searches.set(id, search);
-    const { isOver, ...step } = await search.walk.step(request, signal);
+    this.running.set(id, search);
+    search.steps++;
+    search.isContinued ||= request.cursor !== undefined;
+    const { isOver, ...step } = await search.walk.step(request, signal).finally(() => this.release(id, search));
     search.hasSkipped ||= Number(before) !== search.returned;
     search.returned += step.hits.length;
     return {
@@ -67,6 +78,16 @@ export class WalkSearch implements SearchSource {
       ...(search.hasSkipped && searchStatus(addCoverage(step.coverage, coverageOf(0, REUSED)), undefined)),
       ...(!isOver && { cursor: `${id}.${search.returned}` }),
     };
+  }
+
+  private release(id: string, search: KeptSearch): void {
+    // Storing a search again also extends its lifetime.
+    if (!search.walk.isFinished || search.isContinued) this.searches.set(id, search);
+    const end = () => {
+      if (--search.steps === 0) this.running.delete(id);
+    };
+    if (search.walk.isFinished) end();
+    else setTimeout(end, BETWEEN_STEPS_MS).unref();
   }
 
   private begin(top: Address, request: SearchRequest): Walk {

@@ -52,6 +52,10 @@ export class Walk {
     this.lister = this.createLister(plan.isSinglePass ? "contents" : "names");
   }
 
+  get isFinished(): boolean {
+    return this.isOver && !this.hits.length;
+  }
+
   step(request: SearchRequest, signal: AbortSignal) {
     const step = this.idle.then(() => this.run(adaptFilter(request), signal));
     this.idle = step.catch(() => {});
@@ -66,7 +70,7 @@ export class Walk {
     throwIfAborted(signal);
     this.timeOrder?.sortHits(this.hits);
     const hits = this.hits.splice(0, Math.min(this.readyHits, request.limit));
-    const isOver = this.isOver && !this.hits.length;
+    const isOver = this.isFinished;
     return {
       hits,
       searched: tally.listRanges(this.reads, this.isOver),
