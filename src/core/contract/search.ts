@@ -53,7 +53,7 @@ export interface SearchRequest {
   readonly partitions?: readonly number[];
   /** Limits the search to the keys whose names pass this test. */
   readonly keys?: (name: Uint8Array) => boolean;
-  /** Limits the search to these files or znodes. */
+  /** Limits the search to these files, znodes or topics. */
   readonly paths?: PathSelection;
   /** True to search each entry of a collection and each row of a data file as an item of its own. */
   readonly entries?: boolean;
@@ -79,6 +79,8 @@ export interface SearchRequest {
    * pause between the steps while `state` is "atEnd". Without `from`, the search begins at the end.
    */
   readonly follow?: boolean;
+  /** With `follow`: how long the server may hold a step until something arrives, if it can do so without a trace. */
+  readonly waitMs?: number;
   /** Allows the source to subscribe. Only a panel that the user opened for this very address sets it. */
   readonly subscriber?: Subscriber;
   /** What must stay hidden, if the search is for an agent. It is the same in all steps. */
@@ -211,6 +213,8 @@ export interface SearchStep {
   readonly hitBytes?: number;
   /** Matches that a later step will return, once it knows what comes before them. A view may show them meanwhile. */
   readonly upcoming?: readonly SearchHit[];
+  /** Earlier hits that were deleted, or match no longer. Only a search that follows keys or documents has them. */
+  readonly gone?: readonly Address[];
   /** The ranges that were read since the search began. */
   readonly searched: readonly SearchedRange[];
   /** A summary of `searched` in one line, such as "Scanned 812,004 of 1,000,000 offsets". */

@@ -36,6 +36,8 @@ export interface FetchLimits {
   /** The maximum number of bytes for all partitions together. The default is `bytes`. */
   readonly allBytes?: number;
   readonly isolation: Isolation;
+  /** How long the leader holds the request while it has no record. Its connection serves nothing else meanwhile. */
+  readonly waitMs?: number;
 }
 
 /**
@@ -86,9 +88,9 @@ const lacksRecords = (result: FetchResult | undefined, { offset }: FetchPosition
 
 const MIN_HALVED_BYTES = 16 * 1024;
 
-function halved({ bytes, allBytes = bytes, isolation }: FetchLimits, times: number): FetchLimits {
+function halved({ bytes, allBytes = bytes, ...rest }: FetchLimits, times: number): FetchLimits {
   const reduce = (size: number) => Math.min(size, Math.max(MIN_HALVED_BYTES, Math.ceil(size / 2 ** times)));
-  return { bytes: reduce(bytes), allBytes: reduce(allBytes), isolation };
+  return { bytes: reduce(bytes), allBytes: reduce(allBytes), ...rest };
 }
 
 /**
@@ -122,12 +124,12 @@ async function fetchWithinQuota(
 
 function fetchRequest(
   positions: readonly FetchPosition[],
-  { bytes, allBytes = bytes, isolation }: FetchLimits,
+  { bytes, allBytes = bytes, isolation, waitMs = 0 }: FetchLimits,
 ): Struct {
   return {
     replicaId: -1,
-    maxWaitMs: 0,
-    minBytes: 0,
+    maxWaitMs: waitMs,
+    minBytes: waitMs ? 1 : 0,
     maxBytes: allBytes,
     isolationLevel: isolation,
     // No fetch session.

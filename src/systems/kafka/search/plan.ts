@@ -34,7 +34,7 @@ const MAX_LATE_OFFSETS = 200_000n;
 
 /** Plans the ranges to search. Partitions that cannot be read have a `problem`. */
 export async function planSearch(cluster: Cluster, target: KafkaTarget, request: SearchRequest): Promise<SearchState> {
-  const topics = await resolveTopics(cluster, target, request.partitions);
+  const topics = selectTopics(await resolveTopics(cluster, target, request.partitions), request);
   const isOneRecord = request.sink !== undefined && target.is === "record";
   const own = isOneRecord && { from: { offset: target.offset }, to: { offset: target.offset + 1n } };
   const ranges = await resolveRanges(cluster, topics, { ...request, ...own }, true);
@@ -49,6 +49,9 @@ export async function planSearch(cluster: Cluster, target: KafkaTarget, request:
   const topicId = request.follow && "topic" in target ? topics[0]?.id : undefined;
   return { ranges, hasFound: false, skipped: [], topicId };
 }
+
+export const selectTopics = (topics: readonly Topic[], { paths }: SearchRequest): readonly Topic[] =>
+  paths ? topics.filter(({ name }) => paths([name], false)) : topics;
 
 export async function resolveTopics(
   cluster: Cluster,

@@ -21,7 +21,7 @@ import type { PageCache } from "../records/page-cache";
 import { RecordDecoder } from "../records/record-decoder";
 import { isSchemaTarget, type KafkaTarget, requireTarget } from "../target";
 import { findUnreadTimes, searchCoverage, totalAmount } from "./coverage";
-import { extendRanges } from "./follow";
+import { extendRanges, RecordWatch } from "./follow";
 import type { Hit } from "./hits";
 import { RecordReader } from "./item";
 import { planSearch, resolveRanges } from "./plan";
@@ -45,6 +45,8 @@ const MAX_UNASKED_OFFSETS = 10_000_000n;
 
 /** Searches the records of topics at the leaders of their partitions, without a group. */
 export class KafkaSearch implements SearchSource {
+  private readonly watch = new RecordWatch();
+
   /** @param forLongWork Separate connections, so that no click waits behind the responses of a long search. */
   constructor(
     private readonly run: RunCall,
@@ -63,6 +65,8 @@ export class KafkaSearch implements SearchSource {
       throw new Failure({ code: "unsupported", misuse: true, what: text("Only topics can be searched.") });
     const state =
       request.cursor === undefined ? await planSearch(cluster, target, request) : readCursor(request.cursor);
+    if (request.follow && request.cursor !== undefined && request.waitMs)
+      await this.watch.wait(this.forLongWork.with(cluster.signal), state.ranges, request.waitMs);
     if (request.cursor !== undefined) await resume(cluster, state, target, request);
     const { ranges } = state;
     if (request.sink) for (const range of ranges) range.later = undefined;
