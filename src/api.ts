@@ -205,7 +205,7 @@ export interface DecodeOptions {
   readonly columns?: readonly string[];
   /** The cursor that the previous page returned. */
   readonly cursor?: string;
-  /** The maximum number of rows. The default is 500. */
+  /** The maximum number of rows, by default 500. It also limits the entries of a collection, and the records of a topic. */
   readonly limit?: number;
   readonly signal?: AbortSignal;
 }
@@ -251,6 +251,8 @@ export interface ApiDecoded extends ApiOrigin {
   readonly why?: string;
   /** The same text as `why`. */
   readonly problem?: string;
+  /** The number of entries or records that were read, if `limit` or `cursor` has selected among them. */
+  readonly total?: number;
 }
 
 export interface ApiFact {
@@ -350,6 +352,15 @@ export interface LagOptions {
    * it.
    */
   readonly since?: string | number;
+  /**
+   * Waits this long, such as `"30s"`, until all chosen groups exist and have caught up: no record is uncommitted, no
+   * stream entry is pending, and no job is waiting or active. Otherwise, the result has `timedOut`.
+   */
+  readonly wait?: string;
+  /** True to add the oldest pending entries to each group of a Redis stream: up to `limit`, or else 20. */
+  readonly pending?: boolean;
+  /** The maximum number of groups and job queues. Those in trouble are kept first. By default, all are returned. */
+  readonly limit?: number;
   readonly signal?: AbortSignal;
 }
 
@@ -373,6 +384,10 @@ export interface ApiLag extends ApiCompleteness, ApiIgnored {
   readonly hint?: string;
   /** How much of the past is known, if `since` was given. An unknown past does not affect `complete`. */
   readonly history?: ApiLagHistory;
+  /** The number of further groups and job queues, if `limit` has left some out. */
+  readonly omitted?: number;
+  /** Set if `wait` has ended before the groups have caught up. The result is then incomplete. */
+  readonly timedOut?: true;
 }
 
 /** How much of the requested past is known. Times are milliseconds since 1970. */
@@ -602,6 +617,21 @@ export interface ApiStreamGroup {
   readonly lastDeliveredId: string;
   /** The group's consumers, or null if they were not read. */
   readonly consumers: readonly { readonly name: string; readonly pending: string; readonly idleMs: number }[] | null;
+  /** The oldest pending entries, if the option `pending` is set and there are any. */
+  readonly entries?: readonly ApiPendingEntry[];
+}
+
+/** An entry that a consumer has received, but not acknowledged. */
+export interface ApiPendingEntry {
+  readonly id: string;
+  readonly consumer: string;
+  /** The time since its last delivery. It is absent if the consumer has given it back. */
+  readonly idleMs?: number;
+  readonly deliveries: number;
+  /** The entry, as `decode` returns it. */
+  readonly value?: unknown;
+  /** Set instead of `value` if the entry is no longer in the stream. */
+  readonly deleted?: true;
 }
 
 /**
@@ -737,9 +767,9 @@ export interface SearchOptions {
    * `values`.
    */
   readonly query?: string;
-  /** The start of the range, as milliseconds since 1970, an offset, or a consumer group's committed offset. */
+  /** The start of the range: a time, an offset, or a consumer group's committed offset. */
   readonly from?: ApiPosition;
-  /** The end of the range, exclusive. The default is the current end. */
+  /** The end of the range, exclusive. The default is the current end. A time that is still to come is a gap. */
   readonly to?: ApiPosition;
   /** The order of Kafka records and stream entries. The default is "newest". */
   readonly order?: "newest" | "oldest";
@@ -763,6 +793,11 @@ export interface SearchOptions {
    * rows are the items. Each call starts a job, also one with a cursor.
    */
   readonly engine?: "spark";
+  /**
+   * Waits this long, such as `"30s"`, for the first match, which may be there already. The result has that one hit, or
+   * else `timedOut`. The address need not exist yet.
+   */
+  readonly wait?: string;
   /** The maximum number of hits. The default is 100. */
   readonly limit?: number;
   /** The cursor that the previous result returned. Keep all other options unchanged. */
@@ -771,7 +806,7 @@ export interface SearchOptions {
 }
 
 export interface CountOptions
-  extends Omit<SearchOptions, "query" | "order" | "values" | "allowTrace" | "limit" | "cursor"> {
+  extends Omit<SearchOptions, "query" | "order" | "values" | "allowTrace" | "wait" | "limit" | "cursor"> {
   /** The fields to group by, with paths as in `where`. Without them, there is one group. */
   readonly by?: readonly string[];
   /** The path of a field whose numbers are summed for each group. */
@@ -1017,10 +1052,15 @@ export type ApiFieldCondition =
   | { readonly field: string; readonly equals: string | number | bigint | boolean | null }
   | { readonly field: string; readonly contains: string };
 
-export type ApiPosition = number | { readonly offset: number | bigint } | { readonly group: string };
+/** A time is milliseconds since 1970, or text as on the command line: `"10m"` ago, `"17:25"` or `"2026-03-04T10:30Z"`. */
+export type ApiPosition = number | string | { readonly offset: number | bigint } | { readonly group: string };
 
 export interface ApiSearch<Link = Uri> extends ApiOrigin {
   readonly hits: readonly ApiHit<Link>[];
+  /** Set if `wait` has ended without a match. The result is then incomplete. */
+  readonly timedOut?: true;
+  /** With `timedOut`: up to three items that are there, and do not match. Of a topic or stream, they are the newest. */
+  readonly seen?: readonly ApiHit<Link>[];
   /** The ranges that were read. */
   readonly searched: readonly ApiSearched[];
   /** What the server says about `query`, such as the number of matches and the index. The wording may change. */

@@ -9,7 +9,7 @@ import { main } from "./cli/main";
 const { stdout, stderr } = process;
 const args = process.argv.slice(2);
 const stop = new AbortController();
-const io = { stdout, stderr, environment: process.env, signal: stop.signal };
+const io = { openInput: () => process.stdin, stdout, stderr, environment: process.env, signal: stop.signal };
 /** the signal that the program has received, or SIGPIPE if its reader has left */
 let endedBy: NodeJS.Signals | undefined;
 let hasFailed = false;

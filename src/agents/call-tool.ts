@@ -8,11 +8,12 @@ import { noteUnexpected } from "../core/unexpected-errors";
 import type { Observer } from "../observer/observer";
 import { admitAgent } from "../observer/operations/agent-gate";
 import type { FrontEnd } from "../observer/operations/call";
-import { InvalidOption } from "../observer/operations/input";
+import { InvalidOption, parseInput, wholeNumber } from "../observer/operations/input";
 import { OPERATIONS } from "../observer/operations/operations";
 import { resolveLink, runOperation } from "../observer/operations/run";
 import { dataLine, findPageEnd, formatAnswer, roomAfter } from "./answer";
 import type { ToolAnswer } from "./bridge/protocol";
+import { checkDepth } from "./check-depth";
 import { Pager, type RunQuery } from "./pager";
 import { isProfileLink, REPORTS } from "./reports";
 import { isToolName, TOOLS, type ToolName, toolOperation } from "./tools";
@@ -110,6 +111,7 @@ function checkInput(tool: ToolName, given: unknown): Readonly<Record<string, unk
   if (!isRecord(given)) throw new InvalidOption("The arguments must be an object");
   // Gemini CLI adds this argument to every tool, to order its own calls.
   const { wait_for_previous: _ofClient, ...input } = given;
+  checkDepth(input);
   if (Buffer.byteLength(JSON.stringify(input, refuseRounded)) > MAX_INPUT_BYTES)
     throw new InvalidOption(`The arguments must not exceed ${MAX_INPUT_BYTES} bytes`);
   const known = Object.keys(TOOLS.find(({ name }) => name === tool)?.inputSchema.properties ?? {});
@@ -118,6 +120,9 @@ function checkInput(tool: ToolName, given: unknown): Readonly<Record<string, unk
     throw new InvalidOption(`${tool} takes ${known.join(", ")}, but not ${unknown.slice(0, 100)}`);
   if (typeof input.limit === "number" && input.limit > MAX_LIMIT)
     throw new InvalidOption(`limit must not exceed ${MAX_LIMIT}`);
+  // The tools whose operations have no pages would not check it.
+  if (input.limit !== undefined && !isUnused(input.limit))
+    parseInput({ limit: wholeNumber(tool === "count" ? 0 : 1) }, input);
   return Object.fromEntries(Object.entries(input).filter(([, value]) => !isUnused(value)));
 }
 
@@ -168,7 +173,7 @@ async function chooseMark(
   return { id: found, within: within ?? (narrows ? address : undefined) };
 }
 
-function formatError(error: unknown): string {
+export function formatError(error: unknown): string {
   const code = isFailure(error) || error instanceof InvalidOption ? error.code : "unknown";
   if (code === "unknown") noteUnexpected(error);
   const head = [`Error: ${code}. ${ADVICE[code]}`];

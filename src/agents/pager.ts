@@ -2,12 +2,17 @@
 
 import { randomBytes } from "node:crypto";
 import { BoundedMap } from "../core/collections/bounded-map";
-import { findPageEnd, formatAnswer, roomAfter } from "./answer";
+import { findPageEnd, formatAnswer, MAX_ANSWER_BYTES, roomAfter } from "./answer";
 import type { Report } from "./reports";
 
 /** Agents cannot release a cursor, so only the reports that were used last are kept. The newest one always is. */
 const MAX_REPORTS = 64;
 const MAX_CHARACTERS = 32_000_000;
+
+const DEFAULT_ROWS = 20;
+/** The lines that `limit` counts. The others, such as totals, gaps and findings, explain them. */
+const ROW =
+  /^(connection|parent|item|row|hit|group|jobQueue|job|lock|quorum|balance|partition|pending|added|changed|deleted) /;
 
 export interface Query {
   readonly tool: string;
@@ -69,9 +74,10 @@ export class Pager {
       ...(start > 0 && data[start - 1] !== "\n" ? ["The first line of data continues the previous page's last."] : []),
     ];
     const next = `Next page: call ${query.tool} with {"cursor":"${id}-${page + 1}"}`;
-    const continued = [`Status: partial, more follows.${gaps}`, next, ...notes];
+    const continued = [`Status: ${hasGaps ? "partial, " : ""}more follows.${gaps}`, next, ...notes];
     const cut = "The last line of data is cut, and continues on the next page.";
-    const end = findPageEnd(data, start, roomAfter([...continued, cut]));
+    const maxRows = Number(query.input.limit) || DEFAULT_ROWS;
+    const end = Math.min(findPageEnd(data, start, roomAfter([...continued, cut])), findRowsEnd(data, start, maxRows));
     const isCut = end < data.length && data[end] !== "\n";
     const hasMore = end < data.length || report.cursor !== undefined;
     if (hasMore) starts[page + 1] = data[end] === "\n" ? end + 1 : end;
@@ -80,6 +86,17 @@ export class Pager {
     const status = isOnly ? (hasGaps ? "partial" : "complete") : hasGaps ? "partial, last page" : "last page";
     return formatAnswer([`Status: ${status}.${gaps}`, ...notes], data.slice(start));
   }
+}
+
+/** The end of the lines before the first row beyond `maxRows`. It looks no further than an answer can reach. */
+function findRowsEnd(data: string, start: number, maxRows: number): number {
+  let rows = 0;
+  let end = start;
+  for (const line of data.slice(start, start + 2 * MAX_ANSWER_BYTES).split("\n")) {
+    if (ROW.test(line) && ++rows > maxRows) return end - 1;
+    end += line.length + 1;
+  }
+  return data.length;
 }
 
 const prepare = (query: Query, { lines, ...report }: Report, previous?: KeptReport): KeptReport => ({

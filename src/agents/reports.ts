@@ -6,6 +6,7 @@ import { finishScan } from "../observer/operations/finish-scan";
 import { InvalidOption } from "../observer/operations/input";
 import type { OperationName, Results } from "../observer/operations/operations";
 import { dataLine } from "./answer";
+import { createSayOnce, resultLine } from "./lines";
 import { thinPast } from "./thin-past";
 import type { ToolName } from "./tools";
 
@@ -35,6 +36,8 @@ const MAX_LEADING_GROUPS = 20;
 const MAX_CHANGE_LENGTH = 2_000;
 /** The points of all curves of `lag`, which fill about half of an answer. */
 const MAX_POINTS = 120;
+/** The groups of a count that the pages of its answer lead to. */
+const MAX_GROUPS = 10_000;
 /** How long `list` continues a scan for names before it answers with those that it has. */
 const MAX_SCAN_MS = 5_000;
 
@@ -44,17 +47,18 @@ export const REPORTS: Readonly<Record<ToolName, (call: ToolCall) => Promise<Repo
   list: (call) => (call.address === undefined || isProfileLink(call.address) ? listConnections(call) : listNodes(call)),
   read,
   async search({ run, options }) {
-    const { hits, searched, ...result } = await run("search", options);
+    const { hits, seen = [], searched, ...result } = await run("search", options);
     const problems = searched.filter(({ problem }) => problem);
-    const report = buildReport({ hits: hits.length, ...result }, [
+    const report = buildReport({ ...countRows(hits, result, options), ...result }, [
       ...toLines("hit", hits),
+      ...toLines("seen", seen),
       ...toLines("range", problems),
     ]);
     // A search that can go on is never `complete`, but its cursor leads to the rest.
     return result.cursor === undefined ? report : { ...report, hasGaps: result.coverage.gaps.some(isFinal) };
   },
   async count({ run, options }) {
-    const { groups, ...result } = await run("count", options);
+    const { groups, ...result } = await run("count", { ...options, limit: options.limit === 0 ? 0 : MAX_GROUPS });
     return buildReport({ listed: groups.length, ...result }, toLines("group", groups));
   },
   async lag({ run, options }) {
@@ -65,42 +69,54 @@ export const REPORTS: Readonly<Record<ToolName, (call: ToolCall) => Promise<Repo
       unjudged,
       missing: _inWhy,
       ...result
-    } = await run("lag", options);
+      // The pages of an answer obey `limit`, which here only says how many pending entries are read.
+    } = await run("lag", { ...options, limit: options.pending ? options.limit : undefined });
+    const sayOnce = createSayOnce();
     const rows = [...groups, ...jobQueues.map((queue) => ({ ...queue, group: queue.id }))];
     const listEvents = (start: number, end?: number) =>
       rows.flatMap(({ group, events = [] }) =>
-        events.slice(start, end).map((one) => dataLine("event", { group, ...one })),
+        events.slice(start, end).map((one) => resultLine("event", { group, ...one })),
       );
     const curves = rows.flatMap(({ group, past }) => {
       if (!past) return [];
       const kept = thinPast(past, MAX_POINTS / rows.length);
-      return dataLine("past", { group, thinnedFrom: kept.length < past.length ? past.length : undefined, past: kept });
+      return resultLine("past", {
+        group,
+        thinnedFrom: kept.length < past.length ? past.length : undefined,
+        past: kept,
+      });
     });
     return buildReport(
       { groups: groups.length, jobQueues: jobQueues.length || undefined, unjudged: unjudged?.length, ...result },
       [
-        ...groups.map(({ partitions, verdict, past: _below, events, ...group }) =>
-          dataLine("group", {
+        ...groups.map(({ partitions, verdict, past: _below, events, stream, ...group }) =>
+          resultLine("group", {
             ...group,
-            ...flattenVerdict(verdict),
+            stream: stream && { ...stream, entries: undefined },
+            ...flattenVerdict(group.group, verdict, sayOnce),
             unjudged: unjudged?.includes(group.group) || undefined,
             partitions: partitions.length,
             events: events?.length,
           }),
         ),
         ...jobQueues.map(({ verdict, past: _below, events, ...queue }) =>
-          dataLine("jobQueue", { ...queue, ...flattenVerdict(verdict), events: events?.length }),
+          resultLine("jobQueue", { ...queue, ...flattenVerdict(queue.id, verdict, sayOnce), events: events?.length }),
+        ),
+        ...groups.flatMap(({ group, stream }) =>
+          toLines("pending", stream?.entries?.map((one) => ({ group, ...one })) ?? []),
         ),
         ...listEvents(0, MAX_LEADING),
         ...curves,
         ...listEvents(MAX_LEADING),
-        ...groups.flatMap(({ group, partitions }) => partitions.map((one) => dataLine("partition", { group, ...one }))),
+        ...groups.flatMap(({ group, partitions }) =>
+          partitions.map((one) => resultLine("partition", { group, ...one })),
+        ),
       ],
     );
   },
   async jobs({ run, options }) {
     const { jobs, ...result } = await run("jobs", options);
-    return buildReport(result, toLines("job", jobs));
+    return buildReport({ ...countRows(jobs, result, options), ...result }, toLines("job", jobs));
   },
   async locks({ run, options }) {
     const { locks, findings = [], missing: _inWhy, coverage, ...result } = await run("locks", options);
@@ -123,27 +139,23 @@ export const REPORTS: Readonly<Record<ToolName, (call: ToolCall) => Promise<Repo
 };
 
 const toLines = (label: string, items: readonly unknown[]): readonly string[] =>
-  items.map((item) => dataLine(label, item));
+  items.map((item) => resultLine(label, item));
 
-const flattenVerdict = ({
-  state,
-  severity,
-  ignored,
-  text,
-  caveat,
-  cause,
-  checked,
-  advice,
-}: ApiGroupLag["verdict"]) => ({
-  verdict: state,
-  severity,
-  ignored,
-  text,
-  caveat,
-  cause,
-  checked,
-  advice,
-});
+function flattenVerdict(row: string, verdict: ApiGroupLag["verdict"], sayOnce: ReturnType<typeof createSayOnce>) {
+  const { state, severity, ignored, text, caveat, cause, checked, advice } = verdict;
+  const { fix, ...notes }: { readonly fix?: string } = sayOnce(row, { caveat, fix: cause?.fix, checked, advice });
+  return { verdict: state, severity, ignored, text, cause: cause && { ...cause, fix }, ...notes };
+}
+
+/** The number of all rows, or its lower bound if some were not read. Only the first page of an operation knows it. */
+function countRows(
+  rows: readonly unknown[],
+  { cursor, complete }: ApiCompleteness & { readonly cursor?: string },
+  options: ToolCall["options"],
+) {
+  if (options.cursor !== undefined || options.wait !== undefined) return {};
+  return cursor === undefined && complete ? { total: rows.length } : { totalAtLeast: rows.length };
+}
 
 const isFinal = ({ resumable }: ApiGap): boolean => !resumable;
 
@@ -153,7 +165,7 @@ function buildReport<Result extends ApiCompleteness & { readonly coverage?: ApiC
   lines: readonly string[],
 ): Report {
   const reasons = toLines("gap", why?.split("\n") ?? []);
-  const result = dataLine("result", {
+  const result = resultLine("result", {
     ...members,
     ...(coverage && { read: coverage.read, of: coverage.of, isNarrowed: coverage.isNarrowed }),
   });
@@ -169,10 +181,15 @@ async function listConnections({ run, address, options }: ToolCall): Promise<Rep
   const { profiles, ...result } = await run("profiles", {});
   const prefix = address ? address.toLowerCase().replace(/\/?$/, "/") : "";
   const connections = profiles
-    .flatMap((profile) => profile.connections.map(({ uri, system, state }) => ({ uri, system, state })))
+    .flatMap((profile) =>
+      profile.connections.map(({ uri, system, state }) => ({
+        uri,
+        system,
+        state: state === "closed" ? undefined : state,
+      })),
+    )
     .filter(({ uri }) => uri.startsWith(prefix));
-  const hint = connections.length > Number(options.limit) ? "limit does not apply to connections." : undefined;
-  const report = buildReport({ connections: connections.length, ...result, hint }, toLines("connection", connections));
+  const report = buildReport({ connections: connections.length, ...result }, toLines("connection", connections));
   const advice =
     'Only profiles that allow agents are listed. The user can run “Allow Agents…” in the editor, or add "agents": true to a profile.';
   return connections.length ? report : { ...report, advice };
@@ -184,9 +201,9 @@ async function listNodes({ run, options }: ToolCall): Promise<Report> {
   const page = await finishScan((request) => run("list", request), options, { maxMs });
   const { nodes, ...result } = page;
   const lines = nodes.map(({ uri, label, kind, detail, expandable }) =>
-    dataLine(expandable ? "parent" : "item", { uri, ...(!uri.endsWith(label) && { label }), kind, detail }),
+    resultLine(expandable ? "parent" : "item", { uri, ...(!uri.endsWith(label) && { label }), kind, detail }),
   );
-  const report = buildReport(result, lines);
+  const report = buildReport({ ...countRows(nodes, result, options), ...result }, lines);
   if (page.coverage.gaps.every(isFinal)) return report;
   const advice = "The scan for names has not ended. To scan on and list from the start, call list with resume: true.";
   return { ...report, advice };
@@ -202,15 +219,17 @@ async function read({ run, options, address }: ToolCall): Promise<Report> {
   // The facts come first, because reading the value can reset the idle time among them.
   const described = options.cursor === undefined ? await run("describe", {}).catch(keepAbsence) : undefined;
   const facts = isFailure(described) ? [] : (described?.facts ?? []);
-  const factLines = facts.length
+  const decoded = await run("decode", options).catch(keepAbsence);
+  // The value shows its own length.
+  const shown = facts.filter(({ value }) => isFailure(decoded) || !/^the length is not read[^;]*$/.test(value));
+  const factLines = shown.length
     ? [
         dataLine(
           "facts",
-          facts.map(({ label, value }) => `${label}: ${value}`),
+          shown.map(({ label, value }) => `${label}: ${value}`),
         ),
       ]
     : [];
-  const decoded = await run("decode", options).catch(keepAbsence);
   if (isFailure(decoded)) {
     if (!facts.length) throw decoded;
     const report = buildReport({ complete: false, why: decoded.message }, factLines);
@@ -222,9 +241,17 @@ async function read({ run, options, address }: ToolCall): Promise<Report> {
   const factsGap = isFailure(described) && !(rows && described.code === "notFound") ? described.message : undefined;
   const partGap = address?.includes("?") ? "The address names only one part of the value." : undefined;
   const why = [result.why, factsGap, partGap].filter(Boolean).join("\n") || undefined;
-  const content = rows ? [dataLine("columns", columns), ...toLines("row", rows)] : [dataLine("value", value)];
+  const content = rows
+    ? [dataLine("columns", columns), ...rows.map((row) => dataLine("row", row))]
+    : [dataLine("value", value)];
   const report = buildReport(
-    { ...result, schema: schema && { ...schema, text: undefined }, complete: result.complete && !why, why },
+    {
+      ...(rows && countRows(rows, result, options)),
+      ...result,
+      schema: schema && { ...schema, text: undefined },
+      complete: result.complete && !why,
+      why,
+    },
     [...factLines, ...content],
   );
   const advice = 'For the following part of the value, call read with the address "next" of the line "result".';
@@ -254,7 +281,7 @@ async function changes({ run, options }: ToolCall): Promise<Report> {
   const folded = page.length < whole.length ? FOLDED : undefined;
   // Every page of the operation has all findings. They open the first one, and their other addresses end the last one.
   const opening = (options.cursor === undefined ? findings : []).map(({ uris, ...finding }, index) =>
-    dataLine("finding", {
+    resultLine("finding", {
       number: index + 1,
       ...finding,
       count: uris.length,
@@ -262,29 +289,29 @@ async function changes({ run, options }: ToolCall): Promise<Report> {
     }),
   );
   const ending = (result.cursor === undefined ? findings : []).flatMap(({ uris }, index) =>
-    uris.slice(MAX_LEADING).map((uri) => dataLine("affected", { finding: index + 1, uri })),
+    uris.slice(MAX_LEADING).map((uri) => resultLine("affected", { finding: index + 1, uri })),
   );
   const differences = (baseline?.differences ?? []).map(({ pattern, text, example }) =>
-    dataLine("sincePreviousRun", { pattern, text, example }),
+    resultLine("sincePreviousRun", { pattern, text, example }),
   );
   const summary = [
     ...previous
       .filter(({ repeated }) => !repeated)
       .map(({ status, rule, subject, text, uris }) =>
-        dataLine("previous", { status, rule, subject, text, uris: uris.slice(0, MAX_LEADING) }),
+        resultLine("previous", { status, rule, subject, text, uris: uris.slice(0, MAX_LEADING) }),
       ),
     ...differences.slice(0, MAX_LEADING_GROUPS),
     ...toLines("uncompared", baseline?.uncompared ?? []),
-    ...failedCommands.map((one) => dataLine("failedCommand", { ...one, by: "any client of the server" })),
+    ...failedCommands.map((one) => resultLine("failedCommand", { ...one, by: "any client of the server" })),
     ...toLines("consumed", consumed),
     ...toLines("jobs", jobQueues),
     ...toLines("group", groups.slice(0, MAX_LEADING_GROUPS)),
   ];
-  const lines = page.map(({ kind, ...change }) => dataLine(kind, change));
+  const lines = page.map(({ kind, ...change }) => resultLine(kind, change));
   // What differs in a large value is known without the pages that the value fills.
   const largeChanges = page
     .filter(({ fields }, at) => fields && (lines[at]?.length ?? 0) > MAX_CHANGE_LENGTH)
-    .map(({ uri, fields, scores }) => dataLine("differs", { uri, fields, scores }))
+    .map(({ uri, fields, scores }) => resultLine("differs", { uri, fields, scores }))
     .filter(({ length }) => length <= MAX_CHANGE_LENGTH);
   return buildReport(
     {

@@ -5,7 +5,9 @@ import { StdioServerTransport, serveStdio } from "@modelcontextprotocol/server/s
 import { name, version } from "../../package.json";
 import type { Observer } from "../observer/observer";
 import { callWindow } from "./bridge/call-window";
-import { callTool } from "./call-tool";
+import type { ToolAnswer } from "./bridge/protocol";
+import { callTool, formatError } from "./call-tool";
+import { checkDepth } from "./check-depth";
 import { filterRequestLines } from "./request-lines";
 import { INSTRUCTIONS, TOOLS } from "./tools";
 
@@ -30,6 +32,16 @@ export async function serveMcp(observer?: Observer): Promise<void> {
   stdin.destroy();
 }
 
+/** The arguments go to the window as JSON, so their depth is checked here too. */
+async function passToWindow(tool: string, input: Record<string, unknown>, signal: AbortSignal): Promise<ToolAnswer> {
+  try {
+    checkDepth(input);
+  } catch (error) {
+    return { text: formatError(error), isError: true };
+  }
+  return callWindow(tool, input, signal);
+}
+
 /** `McpServer` would validate arguments itself, with messages of any size that do not say what to do. */
 function createServer(observer: Observer | undefined): Server {
   const server = new Server({ name, version }, { capabilities: { tools: {} }, instructions: INSTRUCTIONS });
@@ -38,7 +50,7 @@ function createServer(observer: Observer | undefined): Server {
     const input = params.arguments ?? {};
     const { text, isError } = await (observer
       ? callTool(observer, params.name, input, signal)
-      : callWindow(params.name, input, signal));
+      : passToWindow(params.name, input, signal));
     // Text only: some clients drop it when `structuredContent` is present.
     return { content: [{ type: "text", text }], isError };
   });

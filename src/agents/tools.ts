@@ -18,6 +18,7 @@ export interface ToolDefinition {
 export const INSTRUCTIONS =
   `Read-only access to the user's ${SYSTEM_TITLES}: ` +
   "topics, keys, files, documents, consumer lag, job queues, locks and cluster health. Start with list. " +
+  "An answer has 20 rows unless you pass limit. " +
   "To see what a program writes, and its likely bugs: call mark, run the program, then call changes.";
 
 const DESCRIPTIONS: Readonly<Record<ToolName, string>> = {
@@ -27,8 +28,8 @@ const DESCRIPTIONS: Readonly<Record<ToolName, string>> = {
   read: "The decoded value of a key, record or document, or the rows of a data file, with facts such as size and TTL.",
   search:
     "Finds records, keys, files and documents by content, below an address or in a whole cluster://profile. " +
-    'expression: value.total > 100 and key = "a". from, to: epoch ms, {offset} or {group}. ' +
-    "key: exact, or a glob in Redis. A key or path in address may be a glob. " +
+    'expression: value.total > 100 and key = "a". from, to: 10m, an ISO time, offset:N or group:NAME. ' +
+    "key: exact, or a glob in Redis. A key, path or topic in address may be a glob. wait (30s): until the first match. " +
     "entries: the items are the entries of a Redis stream or collection, or a file's rows. values: add whole items. " +
     "allowTrace: also read values where that resets their idle time.",
   count:
@@ -36,7 +37,8 @@ const DESCRIPTIONS: Readonly<Record<ToolName, string>> = {
     "minCount 2 finds duplicates.",
   lag:
     "Lag and verdict of the consumer groups, queues and job queues of a connection, worst first. " +
-    "since (1h, max 1d): adds past lag, outages and restarts.",
+    "since (1h, max 1d): adds past lag, outages and restarts. wait (30s): until caught up. " +
+    "pending: list unacknowledged stream entries.",
   jobs: "The jobs of a Redis job queue from lag (Celery, BullMQ, Sidekiq…): task, arguments, error. Failed ones first.",
   locks: "Distributed locks of a connection, with state, holder and waiters, worst first. patterns: globs of names.",
   health: "Whether the cluster of a connection is available, how many failures it tolerates, and findings.",
@@ -47,10 +49,9 @@ const DESCRIPTIONS: Readonly<Record<ToolName, string>> = {
 };
 
 /** Options whose derived schema would be long. The operation validates their members. */
-const POSITION: JsonSchema = { anyOf: [{ type: "integer" }, { type: "object" }] };
 const SHORT_SCHEMAS: Readonly<Record<string, JsonSchema>> = {
-  from: POSITION,
-  to: POSITION,
+  from: { type: "string" },
+  to: { type: "string" },
   since: { type: "string" },
   key: { type: "string" },
   where: { type: "array", items: { type: "object", description: "{field, equals} or {field, contains}" } },
@@ -72,7 +73,13 @@ export const TOOLS: readonly ToolDefinition[] = Object.keys(DESCRIPTIONS)
       option,
       SHORT_SCHEMAS[option] ?? toJsonSchema(schema),
     ]);
-    const properties = { address: { type: "string" }, ...Object.fromEntries(options), cursor: { type: "string" } };
+    const paging = name === "mark" ? {} : { limit: { type: "integer" } };
+    const properties = {
+      address: { type: "string" },
+      ...Object.fromEntries(options),
+      ...paging,
+      cursor: { type: "string" },
+    };
     return {
       name,
       description: DESCRIPTIONS[name],

@@ -8,18 +8,11 @@ import { withoutLogin } from "../core/secrets/known-secrets";
 import type { IgnoreEntry } from "../features/rules/policy";
 import { InvalidOption, PAGE_SIZE, parseInput } from "../observer/operations/input";
 import { OPERATIONS, type OperationName } from "../observer/operations/operations";
+import { checkTimeZone, parsePosition } from "../observer/operations/parse-position";
 import { parseSince } from "../observer/operations/parse-since";
 import { COMMANDS, type CommandName, isCommand } from "./commands";
-import {
-  checkTimeZone,
-  parseCondition,
-  parseCount,
-  parseIgnore,
-  parseImportFormat,
-  parseList,
-  parsePosition,
-  parseTimeSpan,
-} from "./flag-values";
+import { parseCondition, parseCount, parseIgnore, parseImportFormat, parseList, parseTimeSpan } from "./flag-values";
+import { adviseOnWrite } from "./own-commands";
 import { UsageError } from "./usage-error";
 
 /** A command line that has been checked. */
@@ -32,6 +25,7 @@ export interface Invocation {
   readonly isRaw: boolean;
   readonly isCheck: boolean;
   readonly isRecording: boolean;
+  readonly isFollowing: boolean;
   readonly ignore: readonly IgnoreEntry[];
   readonly profiles?: string;
   readonly allowRelay: boolean;
@@ -69,6 +63,7 @@ const OWN_FLAGS: Readonly<Record<string, FlagType>> = {
   check: "boolean",
   strict: "boolean",
   record: "boolean",
+  follow: "boolean",
   ignore: "array",
   profiles: "string",
   allowRelay: "boolean",
@@ -119,7 +114,7 @@ export function parseArguments(args: readonly string[], now: number = Date.now()
   const { command, operands, program, given } = splitArguments(args);
   const { operations } = COMMANDS[command];
   const types = listFlags(command);
-  const zone = checkTimeZone(given.get("timeZone")?.[0]);
+  const zone = checkTimeZone("--time-zone", given.get("timeZone")?.[0]);
   const parseValue = (name: string, values: readonly string[]): unknown => {
     const [flag, type, [value = ""]] = [toFlag(name), types.get(name), values];
     if (name === "ignore") return values;
@@ -130,6 +125,7 @@ export function parseArguments(args: readonly string[], now: number = Date.now()
     // The start is fixed here, so that the time of `--for` is added to the period.
     if (name === "since") return parseSince(flag, value, now);
     if (name === "limit" && value === "all") return Number.POSITIVE_INFINITY;
+    if (name === "wait") return `${parseTimeSpan(flag, value, { ms: 86_400_000, text: "24h" })}ms`;
     if (name === "updateBaseline") return value;
     if (type === "boolean" && !/^(true|false)$/.test(value)) throw new UsageError(`${flag} takes no value.`);
     return type === "boolean" ? value === "true" : type === "number" ? parseCount(flag, value) : value;
@@ -140,6 +136,7 @@ export function parseArguments(args: readonly string[], now: number = Date.now()
   if (parsed.json && parsed.jsonl) throw new UsageError("Use either --json or --jsonl.");
   if (parsed.strict && !parsed.check) throw new UsageError("--strict needs --check.");
   if (command === "read") checkReadFlags(parsed);
+  checkWaitFlags(parsed);
   const [profiles, system, timeout, sample] = ["profiles", "system", "timeout", "for"].map(
     (name) => given.get(name)?.[0],
   );
@@ -157,6 +154,7 @@ export function parseArguments(args: readonly string[], now: number = Date.now()
     isRaw: parsed.raw === true,
     isCheck: parsed.check === true,
     isRecording: parsed.record === true,
+    isFollowing: parsed.follow === true,
     ignore: (given.get("ignore") ?? []).map(parseIgnore),
     profiles,
     allowRelay: parsed.allowRelay === true,
@@ -200,7 +198,8 @@ function splitArguments(args: readonly string[]) {
   if (!isCommand(command)) {
     const nearest = findNearestName(command, names);
     const problem = command ? `Unknown command “${withoutLogin(command)}”.` : "The command is missing.";
-    throw new UsageError(`${problem} ${nearest ? `Did you mean ${nearest}?` : `Commands: ${names.join(", ")}.`}`);
+    const fix = adviseOnWrite(command) ?? (nearest ? `Did you mean ${nearest}?` : `Commands: ${names.join(", ")}.`);
+    throw new UsageError(`${problem} ${fix}`);
   }
   const types = listFlags(command);
   const given = new Map<string, string[]>();
@@ -252,6 +251,25 @@ function parseBaseline(
   return { file, update: mode === "merge" ? mode : "replace" };
 }
 
+/** The flags that contradict `--follow` or `--wait`, and why. */
+const CONFLICTS: readonly (readonly [flag: string, other: string, fix: string])[] = [
+  ["follow", "wait", "--wait ends at the first match, and --follow goes on."],
+  ["follow", "json", "Use --jsonl, which prints each match as it comes."],
+  ["follow", "to", "Stop it with Ctrl-C, or with --limit."],
+  ["follow", "cursor", "To begin earlier, use --from."],
+  ["follow", "order", "Matches are printed as they come."],
+  ["follow", "engine", "Spark can only be asked again, with --wait."],
+  ["wait", "cursor", "--wait ends at the first match."],
+  ["wait", "for", "--wait samples until the groups have caught up."],
+];
+
+function checkWaitFlags(flags: Invocation["options"]): void {
+  const conflict = CONFLICTS.find(
+    ([flag, other]) => flags[flag] && flags[other] !== undefined && flags[other] !== false,
+  );
+  if (conflict) throw new UsageError(`--${conflict[0]} cannot be used with --${conflict[1]}. ${conflict[2]}`);
+}
+
 function checkReadFlags(flags: Invocation["options"]): void {
   const others = flags.raw ? [...Object.keys(OPERATIONS.decode.input), "jsonl"] : Object.keys(OPERATIONS.read.input);
   const wrong = others.find((name) => name in flags);
@@ -266,7 +284,10 @@ function checkOperands(
 ): void {
   const example = `Example: cluster-observer ${COMMANDS[command].examples[0]}`;
   if (command === "mcp") {
-    if (operands.length) throw new UsageError(`mcp takes no address. ${example}`);
+    if (operands.length)
+      throw new UsageError(
+        "mcp takes no address: agents reach only profiles that allow them. cluster-observer mcp --help shows one.",
+      );
   } else if (command === "import") {
     if (operands.length !== 2) throw new UsageError(`import takes an address and a file. ${example}`);
     if (!operands[0]?.trim().startsWith(`${SCHEME}://`))

@@ -12,6 +12,8 @@ export interface Command {
   /** The description of each flag, by its name and value. A test compares the names with the operations' inputs. */
   readonly flags: Readonly<Record<string, string>>;
   readonly examples: readonly string[];
+  /** Paragraphs that follow the examples. */
+  readonly notes?: readonly string[];
 }
 
 const CONNECTION = {
@@ -80,7 +82,7 @@ const TABLE = {
     flags: {
       ...FORMAT,
       "columns A,B": "only these columns",
-      ...limit("rows", 500),
+      ...limit("rows, entries or records", 500),
       ...CURSOR,
       raw: "print all bytes, without decoding",
       "offset N": "with --raw: the first byte",
@@ -101,6 +103,8 @@ const TABLE = {
       ...QUERY,
       "query TEXT": "a MongoDB filter, find or pipeline, or one CQL SELECT; implies --values",
       values: "add the whole decoded item to each hit",
+      "wait DURATION": "end at the first match, old or new; exit with 4 if none comes in this time",
+      follow: "print new matches as they come, until Ctrl-C or --limit",
       "order newest|oldest": "of records and stream entries; default newest",
       ...limit("hits", 100),
       ...CURSOR,
@@ -109,6 +113,8 @@ const TABLE = {
     examples: [
       "search cluster://local/kafka/topics/orders --text C-2281 --profiles profiles.json",
       "search kafka://localhost:9092/orders --where value.status=FAILED --from 1h --values --jsonl",
+      "search kafka://localhost:9092/orders --key O-1042 --wait 30s",
+      "search 'kafka://localhost:9092/ship*' --text refund --follow",
       "search mongodb://localhost/shop/orders --query '{ total: { $gt: 100 } }'",
     ],
   },
@@ -138,6 +144,9 @@ const TABLE = {
       "groups A,B": "only these groups or queues",
       "since TIME": `add the past lag and what happened: ${TIMES}`,
       ...SAMPLE,
+      "wait DURATION": "end once the groups have caught up; exit with 4 if they have not in this time",
+      pending: "list the pending entries of Redis streams, with their values",
+      "limit N|all": "max groups, and pending entries of each; default all, and 20",
       check: "exit with 4 if a verdict is bad",
       strict: "has no effect, since --check covers everything",
       ...ignore("lag-stopped:nightly-*"),
@@ -147,6 +156,8 @@ const TABLE = {
       "lag kafka://localhost:9092",
       "lag kafka://localhost:9092 --since 1h",
       "lag kafka://localhost:9092 --groups billing --for 30s --check",
+      "lag kafka://localhost:9092 --groups billing --wait 30s",
+      "lag redis://localhost/0/events --pending",
       "lag redis://localhost --check",
     ],
   },
@@ -231,7 +242,7 @@ const TABLE = {
   },
   import: {
     operations: [],
-    operands: "ADDRESS FILE",
+    operands: "ADDRESS FILE|-",
     summary: "Write an export, or a file of another tool, to a profile that allows edits",
     flags: {
       yes: "write; without it, only print the plan",
@@ -248,6 +259,7 @@ const TABLE = {
     examples: [
       "import cluster://dev/redis/0 carts.jsonl --profiles profiles.json --yes",
       "import cluster://dev/kafka/topics/orders failed.jsonl --profiles profiles.json",
+      "import cluster://dev/kafka/topics/orders - --as values --profiles profiles.json --yes < orders.txt",
     ],
   },
   mcp: {
@@ -259,6 +271,20 @@ const TABLE = {
       "allow-relay": CONNECTION["allow-relay"],
     },
     examples: ["mcp", "mcp --profiles profiles.json"],
+    notes: [
+      "Without --profiles, calls go to the open editor: run “Allow Agents…” there.",
+      `Agents read only profiles that have "agents". It is true, or names more fields to mask. In profiles.json:
+  [{ "name": "local", "agents": { "mask": ["email"] }, "connections": [
+    { "system": "redis", "url": "redis://localhost:6379/0" },
+    { "system": "kafka", "brokers": ["localhost:9092"] }
+  ] }]
+A login is "user": "app", "password": "\${env:NAME}". To check the file:
+  cluster-observer list --profiles profiles.json`,
+      `Then tell your client. In .mcp.json for Claude Code, or .cursor/mcp.json (in .vscode/mcp.json, the key is "servers"):
+  { "mcpServers": { "cluster-observer": {
+    "command": "npx", "args": ["--no", "cluster-observer", "mcp", "--profiles", "profiles.json"]
+  } } }`,
+    ],
   },
 } as const satisfies Record<string, Command>;
 

@@ -1,4 +1,4 @@
-import type { ApiGroupLag, ApiIgnored } from "../api";
+import type { ApiGroupLag, ApiIgnored, ApiLag } from "../api";
 import { parseAddress } from "../core/address";
 import { systemClock, throwIfAborted } from "../core/deadline";
 import { english, render } from "../core/text";
@@ -15,6 +15,7 @@ import { EXIT } from "./exit-codes";
 import { flush, type Io } from "./io";
 import type { Target } from "./open-target";
 import { LINES_PER_WRITE } from "./output/changes";
+import { printSeen } from "./output/data";
 import { formatBatch, listDecodedRows, printJsonLines } from "./output/json-lines";
 import { JsonRows } from "./output/json-rows";
 import { printKnownSince } from "./output/lag-past";
@@ -24,6 +25,7 @@ import { type Printable, printCaveats, printResult } from "./output/print-result
 import type { ProgressLine } from "./output/progress";
 import type { Terminal } from "./output/terminal";
 import { formatAmount, formatCount } from "./output/values";
+import { listLagCommands } from "./own-commands";
 import { getRows, mergePages, mergeStatus, type Paged, readPages } from "./pages";
 import { UsageError } from "./usage-error";
 import { checkHealth, checkLag, checkLocks } from "./verdicts";
@@ -46,14 +48,15 @@ export class Execution implements CommandContext {
   ) {}
 
   async run(): Promise<number> {
-    const { command, isRaw, isRecording } = this.invocation;
+    const { command, isRaw, isRecording, isFollowing, options } = this.invocation;
     if (listFlags(command).has("ignore")) this.checkFindingSettings();
     this.progress.update("Reading…");
     switch (command) {
       case "read":
         return this.judge(isRaw ? await this.printBytes() : await this.printPages("decode"));
       case "search":
-        return this.judge(await this.printPages("search"));
+        if (isFollowing) return (await import("./follow-command")).runFollow(this);
+        return options.wait ? this.waitForMatch() : this.judge(await this.printPages("search"));
       case "count":
         return this.judge(await this.printCount());
       case "lag":
@@ -207,6 +210,14 @@ export class Execution implements CommandContext {
     return this.print(name, asLastPage(status), []);
   }
 
+  /** A match answers the question, whatever else could not be read. */
+  private async waitForMatch(): Promise<number> {
+    const result = await this.call("search", { limit: undefined });
+    this.print("search", result, result.hits);
+    if (this.invocation.format !== "json") printSeen(result, this.terminal);
+    return result.timedOut ? EXIT.bad : EXIT.complete;
+  }
+
   private async printList(): Promise<Status> {
     const result = await this.printPages("list");
     if (result.coverage.gaps.some(({ resumable }) => resumable) && !this.invocation.options.resume)
@@ -251,7 +262,8 @@ export class Execution implements CommandContext {
 
   /** The first read fails early, and tells the monitor what to follow. */
   private async sample<Name extends "lag" | "locks">(name: Name): Promise<Results<string>[Name]> {
-    const first = await this.call(name);
+    const all = this.invocation.options.limit === Number.POSITIVE_INFINITY ? { limit: MAX_ROWS } : {};
+    const first = await this.call(name, all);
     const { sampleMs } = this.invocation;
     const address = parseAddress(this.target.link);
     if (sampleMs === undefined || !address) return first;
@@ -259,7 +271,7 @@ export class Execution implements CommandContext {
     const result: Results<string>["lag" | "locks"] = first;
     const groups = "groups" in result ? result.groups.flatMap(({ group, activity }) => (activity ? group : [])) : [];
     await collectHistory(this.target.observer, name, address, sampleMs, this.io.signal, systemClock, groups);
-    return this.call(name);
+    return this.call(name, all);
   }
 
   private async checkLocks(): Promise<number> {
@@ -299,17 +311,35 @@ export class Execution implements CommandContext {
   private async checkLag(): Promise<number> {
     const result = await this.sample("lag");
     const { groups, jobQueues } = result;
-    const { format, sampleMs } = this.invocation;
+    const { format, sampleMs, options } = this.invocation;
     const { terminal } = this;
     const rows = [...groups, ...jobQueues];
     this.print("lag", result, rows);
     if (format === "jsonl") printKnownSince(result, terminal);
+    if (format === "table") this.printOwnCommands(result);
+    if (options.wait) return this.judgeWait(result);
     const needsHistory = rows.some(({ verdict }) => verdict.state === "UNKNOWN") || groups.some(isBrieflySilent);
     if (sampleMs === undefined && needsHistory)
       printWarning("hint", "Some verdicts need history. Add --for 30s to sample first.", terminal);
     else if (sampleMs === undefined && groups.some(mayCommitSoon))
       printWarning("hint", "A running consumer has not committed yet. Add --for 35s to wait for it.", terminal);
-    return this.judge(result, checkLag(result));
+    return this.judge({ complete: result.complete && !result.omitted }, checkLag(result));
+  }
+
+  /** Groups that have caught up answer the question, whatever else could not be read. */
+  private judgeWait(result: ApiLag): number {
+    const code = this.judge({ complete: true }, checkLag(result));
+    return result.timedOut ? EXIT.bad : code;
+  }
+
+  /** A command stays on one line, so that it can be copied. */
+  private printOwnCommands(result: ApiLag): void {
+    const address = parseAddress(this.target.link);
+    const connection = address && this.target.observer.connection(address);
+    for (const { purpose, line } of connection ? listLagCommands(connection, result) : []) {
+      printWarning("hint", `To ${purpose}:`, this.terminal);
+      this.terminal.err.writeLines([`  ${line}`]);
+    }
   }
 }
 

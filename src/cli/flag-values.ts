@@ -1,19 +1,14 @@
 // Parsers of the values of flags. Each takes the flag as it was typed, for its error.
 
-import type { ApiFieldCondition, ApiPosition } from "../api";
+import type { ApiFieldCondition } from "../api";
 import type { ImportFormat } from "../core/contract/transfer";
 import { FORMAT_TITLES, isImportFormat } from "../core/edits/import-formats";
 import { parseDuration } from "../core/input/duration";
-import { parseMoment } from "../core/input/moment";
 import { halfWidth } from "../core/input/punctuation";
-import { offsetAt, type TimeZone } from "../core/input/time";
 import { english, render } from "../core/text";
 import { checkRuleId, type IgnoreEntry } from "../features/rules/policy";
+import { DIGITS } from "../observer/operations/parse-position";
 import { UsageError } from "./usage-error";
-
-const DIGITS = /^(\d+|\d{1,3}(,\d{3})+)$/;
-/** A longer number without `offset:` could be a date, or seconds since 1970. */
-const MAX_BARE_OFFSET_DIGITS = 7;
 
 export function parseCount(flag: string, typed: string): number {
   const digits = halfWidth(typed).trim();
@@ -48,33 +43,6 @@ export function parseCondition(flag: string, typed: string): ApiFieldCondition {
 function parseScalar(typed: string): string | number | boolean | null {
   if (/^(?:null|true|false)$/.test(typed)) return JSON.parse(typed);
   return /^-?\d/.test(typed) && `${Number(typed)}` === typed ? Number(typed) : typed;
-}
-
-export function checkTimeZone(zone: TimeZone): TimeZone {
-  try {
-    offsetAt(0, zone);
-    return zone;
-  } catch {
-    throw new UsageError("--time-zone must be the name of a zone, such as UTC or Asia/Shanghai.");
-  }
-}
-
-/** The choices of the Search panel's range: a time, a day, a duration ago, an offset, or a group's committed offset. */
-export function parsePosition(flag: string, typed: string, zone: TimeZone, now: number): ApiPosition {
-  const [, group] = /^group:(.+)$/s.exec(typed) ?? [];
-  if (group) return { group };
-  const input = halfWidth(typed).trim();
-  const number = input.replace(/^offset:/, "");
-  if (DIGITS.test(number) && (number !== input || number.length <= MAX_BARE_OFFSET_DIGITS || number.includes(","))) {
-    const offset = BigInt(number.replaceAll(",", ""));
-    if (offset < 2n ** 63n) return { offset };
-  }
-  const [, idTime] = /^(\d{13})-\d+$/.exec(input) ?? [];
-  if (idTime) throw new UsageError(`${flag} takes the time of a stream ID, without its sequence number: ${idTime}.`);
-  const time = parseMoment(input, zone, now);
-  if (typeof time === "number") return time;
-  const others = "Other positions look like offset:1042 or group:billing.";
-  throw new UsageError(`${flag} “${typed}” ${render(time, english())}. ${others}`);
 }
 
 export function parseImportFormat(typed: string | undefined): ImportFormat | undefined {

@@ -7,7 +7,7 @@ const ADDRESSES = {
   "orders.parquet": "a local data file",
 };
 
-const EXIT_CODES = "Exit codes: 0 complete, 1 failure, 2 usage, 3 partial, 4 bad verdict or finding (with --check)";
+const EXIT_CODES = "Exit codes: 0 complete, 1 failure, 2 usage, 3 partial, 4 a failed --check or --wait";
 
 /** The help of a command, or of the program. */
 export function formatHelp(name?: CommandName): string {
@@ -32,7 +32,7 @@ function describeProgram(): readonly string[] {
 }
 
 function describeCommand(name: CommandName): readonly string[] {
-  const { operands, summary, flags, examples } = COMMANDS[name];
+  const { operands, summary, flags, examples, notes = [] } = COMMANDS[name];
   return [
     `Usage: cluster-observer ${name} [FLAGS] ${operands}`.trim(),
     `${summary}.`,
@@ -41,6 +41,7 @@ function describeCommand(name: CommandName): readonly string[] {
       Object.entries(flags).map(([flag, description]) => [`--${flag}`, description]),
     ),
     formatExamples(examples),
+    ...notes,
     ...(operands ? [EXIT_CODES] : []),
   ];
 }

@@ -1,10 +1,12 @@
-import type { Writable } from "node:stream";
+import type { Readable, Writable } from "node:stream";
 import type { Environment } from "../connections/profile";
 
 type Stream = Writable & { readonly isTTY?: boolean; readonly columns?: number };
 
 /** What the program gets from its process. */
 export interface Io {
+  /** Opens standard input. Only `import -` does, since a command after `--` shares it. */
+  readonly openInput?: () => Readable & { readonly isTTY?: boolean };
   readonly stdout: Stream;
   readonly stderr: Stream;
   readonly environment: Environment;

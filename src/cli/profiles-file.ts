@@ -1,7 +1,7 @@
 import { createReadStream } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { buffer } from "node:stream/consumers";
-import { type ParseError, parse, printParseErrorCode } from "jsonc-parser";
+import { createScanner, type ParseError, parse, printParseErrorCode } from "jsonc-parser";
 import { expandHome } from "../connections/expand-home";
 import { isRecord } from "../core/collections/is-record";
 import type { StandaloneOptions } from "../standalone";
@@ -11,6 +11,7 @@ import { UsageError } from "./usage-error";
 const MAX_BYTES = 16 * 1024 * 1024;
 /** the range of the setting `clusterObserver.timeout`, in seconds */
 const TIMEOUT = { min: 1, max: 600 };
+const MAX_DEPTH = 100;
 const PREFIX = "clusterObserver";
 
 export interface ProfilesFile extends StandaloneOptions {
@@ -50,9 +51,23 @@ export async function readProfilesFile(path: string, cwd: string): Promise<Profi
   };
 }
 
+/** The parser recurses, so the depth is checked on the tokens first. */
+function isTooDeep(source: string): boolean {
+  const scanner = createScanner(source, true);
+  /** A closing bracket of the other kind closes nothing. */
+  const open: string[] = [];
+  for (scanner.scan(); scanner.getTokenOffset() < source.length && open.length <= MAX_DEPTH; scanner.scan()) {
+    const first = source.charAt(scanner.getTokenOffset());
+    if (first === "[" || first === "{") open.push(first === "[" ? "]" : "}");
+    else if (first === open.at(-1)) open.pop();
+  }
+  return open.length > MAX_DEPTH;
+}
+
 /** An error names only its position, since the text there may be a secret. */
 function parseJson(source: string, invalid: (why: string) => Error): unknown {
   if (!source.trim()) throw invalid("The file is empty.");
+  if (isTooDeep(source)) throw invalid(`It is nested more than ${MAX_DEPTH} levels deep.`);
   const errors: ParseError[] = [];
   const value: unknown = parse(source, errors, { allowTrailingComma: true });
   const [first] = errors;

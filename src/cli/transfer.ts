@@ -1,3 +1,6 @@
+import { createWriteStream } from "node:fs";
+import { join } from "node:path";
+import { pipeline } from "node:stream/promises";
 import { expandHome } from "../connections/expand-home";
 import { type Address, formatAddress } from "../core/address";
 import type { EditOutcome, EditStep } from "../core/contract/edit";
@@ -13,6 +16,7 @@ import { exportItems, findTrace } from "../observer/edits/transfer/export-items"
 import { openImportFile } from "../observer/edits/transfer/import-file";
 import { planImport } from "../observer/edits/transfer/plan-import";
 import { selectItems } from "../observer/edits/transfer/select-items";
+import { withTemporaryFolder } from "../observer/edits/transfer/temporary-folder";
 import { withSuggestion } from "../observer/operations/absent-place";
 import { parseInput } from "../observer/operations/input";
 import { SEARCH_INPUT } from "../observer/operations/query-input";
@@ -75,21 +79,36 @@ export class Transfer {
     return isComplete(coverage) ? EXIT.complete : EXIT.partial;
   }
 
-  private async import(
-    address: Address,
-    { file, isConfirmed, accepted, ...options }: ImportArguments,
-  ): Promise<number> {
+  private async import(address: Address, given: ImportArguments): Promise<number> {
     const { observer } = this.target;
-    const { signal } = this.io;
+    const { signal, openInput } = this.io;
     const { production, access, name } = observer.profiles.byId(address.profile) ?? {};
     if (production)
       throw new UsageError(`The profile “${name}” is marked as production, to which the command line never writes.`);
     if (access !== "edit")
       throw new UsageError(`The profile “${name}” is read-only. Set "access": "edit" in it to import.`);
+    if (given.file !== "-") return this.importFile(address, { ...given, file: expandHome(given.file) });
+    const stdin = openInput?.();
+    if (!stdin || stdin.isTTY) throw new UsageError("The file - is standard input. Pipe the data into import.");
+    // An import reads its input several times, and checks all of it before it writes.
+    return withTemporaryFolder(async (folder) => {
+      const file = join(folder, "input");
+      await pipeline(stdin, createWriteStream(file, { mode: 0o600 }), { signal });
+      return this.importFile(address, { ...given, file }, "standard input");
+    });
+  }
+
+  private async importFile(
+    address: Address,
+    { file, isConfirmed, accepted, ...options }: ImportArguments,
+    name?: string,
+  ): Promise<number> {
+    const { observer } = this.target;
+    const { signal } = this.io;
     let isChecking = true;
     const onRead = (fraction: number) =>
       isChecking && this.progress.update(`Checking the file… ${Math.floor(100 * fraction)}%`);
-    const input = await openImportFile(expandHome(file), signal, { onRead });
+    const input = await openImportFile(file, signal, { name, onRead });
     const onResumable = (advice: Text) => {
       this.progress.clear();
       printWarning("note", this.render(advice), this.terminal);

@@ -34,6 +34,7 @@ const FLAG_TRIALS: FlagTrials = {
   check: IN_CLI_TEST,
   "lag.check": [{ flags: ["--check"], at: "kafka" }],
   strict: { provedIn: "test/cli/findings.servers.ts" },
+  "search.follow": { provedIn: "test/cli/follow-files.test.ts" },
   "locks.record": { provedIn: "test/cli/record.servers.ts" },
   "changes.baseline": IN_BASELINE_TEST,
   "changes.updateBaseline": IN_BASELINE_TEST,

@@ -113,7 +113,7 @@ function listValueColumns<Row>(
 }
 
 export function printSearch(
-  { hits, complete, coverage, plan, engine }: ApiSearch<string>,
+  { hits, complete, coverage, plan, engine, timedOut }: ApiSearch<string>,
   terminal: Terminal,
   { query }: PrintOptions,
 ): void {
@@ -132,6 +132,7 @@ export function printSearch(
       ? narrowed
       : `${formatCount(coverage.read)} searched`;
   if (hits.length) printNote(`${formatAmount(hits.length, "match", "matches")}, ${searched}.`, terminal);
+  else if (timedOut) printNote(`No matches, ${searched}.`, terminal);
   else if (!complete) printNote(`No matches in the part that was read (${searched}).`, terminal);
   else
     printNote(
@@ -147,6 +148,18 @@ function formatMatch({ found, key, value, headers, transaction, entry }: Omit<Ap
   if (value === undefined) return found;
   if (entry?.score !== undefined) return exactJson({ value, ...entry });
   return headers === undefined ? formatCell(value) : exactJson({ transaction, key, value, headers });
+}
+
+/** A hit on one line, for output that cannot be aligned because it has no end. */
+export function formatHitLine(hit: ApiHit<string>, { out }: Pick<Terminal, "out">): string {
+  const time = hit.time === undefined ? [] : [out.paint("dim", formatFigure(timestamp(hit.time)))];
+  return [out.paint("cyan", shown(hit.uri)), ...time, shown(formatMatch(hit))].join("  ");
+}
+
+/** Shows on stderr what a wait has found instead of a match. */
+export function printSeen({ seen = [] }: ApiSearch<string>, terminal: Terminal): void {
+  if (seen.length) printNote("Seen instead:", terminal);
+  terminal.err.writeLines(seen.map((hit) => `  ${formatHitLine(hit, { out: terminal.err })}`));
 }
 
 function formatHits(hits: readonly ApiHit<string>[], { out }: Terminal): readonly string[] {

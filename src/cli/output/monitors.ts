@@ -25,7 +25,7 @@ import { formatLockFindings } from "./lock-findings";
 import { printNote } from "./messages";
 import { type Column, formatLabeled, formatParagraph, formatTable } from "./table";
 import { type Channel, SEVERITY_STYLES, type Style, type Terminal } from "./terminal";
-import { formatAmount, formatCount, formatFigure } from "./values";
+import { formatAmount, formatCell, formatCount, formatFigure } from "./values";
 
 /** Verdicts that say neither that a group is well nor that it is not. Like problems, they are explained below their rows. */
 const OPEN_VERDICTS: readonly string[] = [
@@ -56,7 +56,8 @@ function printVerdict(styles: readonly (Style | undefined)[], noun: string, comp
 type Judged = Pick<ApiGroupLag, "containers" | "verdict">;
 
 export function printLag(result: ApiLag, terminal: Terminal): void {
-  const { groups, jobQueues, missing, unchecked, complete } = result;
+  const { groups, jobQueues, missing, unchecked } = result;
+  const complete = result.complete && !result.omitted;
   const { out } = terminal;
   const style = ({ verdict }: Judged) => chooseStyle(verdict, OPEN_VERDICTS.includes(verdict.state));
   // These are no problems of lag, but the table alone would hide them.
@@ -95,6 +96,7 @@ export function printLag(result: ApiLag, terminal: Terminal): void {
   if (groups.length && jobQueues.length) out.writeLines([""]);
   if (jobQueues.length)
     out.writeLines(formatTable(listQueueColumns(jobQueues, verdict, out.isTerminal), jobQueues, out, explain));
+  out.writeLines(formatPending(groups, out));
   out.writeLines(formatActivities(result, out));
   printPast(result, terminal);
   const caveats = new Set([...groups, ...jobQueues].flatMap(({ verdict }) => verdict.caveat ?? []));
@@ -128,6 +130,19 @@ export function printLag(result: ApiLag, terminal: Terminal): void {
       `${formatAmount(failed, "job")} failed, for good or until a retry. The command jobs lists them.`,
       terminal,
     );
+}
+
+function formatPending(groups: readonly ApiGroupLag[], out: Terminal["out"]): readonly string[] {
+  const entries = groups.flatMap(({ group, stream }) => stream?.entries?.map((entry) => ({ group, ...entry })) ?? []);
+  const columns: Column<(typeof entries)[number]>[] = [
+    { title: "GROUP", cell: ({ group }) => group },
+    { title: "PENDING", cell: ({ id }) => id, kind: "whole" },
+    { title: "CONSUMER", cell: ({ consumer }) => consumer },
+    { title: "IDLE", cell: ({ idleMs }) => formatDuration(idleMs), kind: "number" },
+    { title: "DELIVERIES", cell: ({ deliveries }) => `${deliveries}`, kind: "number" },
+    { title: "VALUE", cell: ({ value, deleted }) => (deleted ? "(deleted)" : formatCell(value)) },
+  ];
+  return entries.length ? ["", ...formatTable(columns, entries, out)] : [];
 }
 
 type QueueCount = Exclude<ApiJobState, "waiting"> | "overdue" | "workers";

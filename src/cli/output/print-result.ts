@@ -2,7 +2,7 @@ import type { ApiCompleteness } from "../../api";
 import type { Results } from "../../observer/operations/operations";
 import { printChanges } from "./changes";
 import { type PrintOptions, printBytes, printCount, printDecoded, printList, printProfiles, printSearch } from "./data";
-import { printWarning } from "./messages";
+import { printError, printWarning } from "./messages";
 import { printHealth, printJobs, printLag, printLocks } from "./monitors";
 import type { Terminal } from "./terminal";
 
@@ -48,15 +48,21 @@ interface Caveats extends ApiCompleteness {
   readonly cursor?: string;
   readonly hint?: string;
   readonly fromReplica?: true;
+  readonly timedOut?: true;
+  readonly omitted?: number;
 }
 
 /** Says on stderr why a result is partial or may be stale. `printResult` includes it; call it after JSON output. */
-export function printCaveats({ complete, why, cursor, hint, fromReplica }: Caveats, terminal: Terminal): void {
+export function printCaveats(result: Caveats, terminal: Terminal): void {
+  const { complete, why, cursor, hint, fromReplica, timedOut, omitted } = result;
   if (hint) printWarning("hint", hint, terminal);
   if (fromReplica) printWarning("note", "Read from a replica, whose data may be stale.", terminal);
-  for (const line of why?.split("\n") ?? []) printWarning("partial", line, terminal);
-  if (why !== undefined) return;
-  if (cursor !== undefined)
-    printWarning("partial", "Stopped at the limit. Raise --limit, or use --limit all.", terminal);
-  else if (!complete) printWarning("partial", "Not everything was read.", terminal);
+  const lines = why?.split("\n") ?? [];
+  // The first reason of a wait that has timed out says so.
+  const ended = timedOut && lines.shift();
+  for (const line of lines) printWarning("partial", line, terminal);
+  if (ended) printError(ended, terminal);
+  if (omitted || (cursor !== undefined && why === undefined))
+    printWarning("note", "More follows. Raise --limit, or use --limit all.", terminal);
+  else if (!complete && why === undefined) printWarning("partial", "Not everything was read.", terminal);
 }

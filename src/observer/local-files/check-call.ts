@@ -4,10 +4,12 @@ import { text } from "../../core/text";
 import { shortenPath, toLocalPath } from "./addresses";
 import { findNode } from "./session";
 
-const FILE_OPERATIONS: ReadonlySet<string> = new Set(["list", "read", "decode", "describe", "search", "count"]);
+const FILE_OPERATIONS: ReadonlySet<string> = new Set(["list", "read", "decode", "describe", "count"]);
 
 /** Rejects a call that cannot work on a local file. Later failures would name its internal address instead of its path. */
 export async function checkLocalCall(operation: string, address: Address): Promise<void> {
+  // A search looks for its file itself, since it may wait for it.
+  if (operation === "search") return;
   if (FILE_OPERATIONS.has(operation)) return void (await findNode(address));
   throw new Failure({
     code: "invalid",

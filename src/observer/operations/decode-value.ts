@@ -2,7 +2,7 @@ import type { ApiDecoded, ApiGuess } from "../../api";
 import type { ValueDecoder } from "../../core/contract/decoding";
 import type { DocumentPart } from "../../core/contract/document";
 import { coverageOf, gap } from "../../core/coverage";
-import { inEnglish, size, text } from "../../core/text";
+import { inEnglish, size, type Text, text } from "../../core/text";
 import type { Decoded } from "../../core/values/decoded";
 import { plainValue } from "../../core/values/plain-value";
 import { problemText } from "../../decoders/decoding-text";
@@ -22,7 +22,6 @@ export async function exportedValue(
   toPlain: ExportValue = plainValue,
   render = inEnglish,
 ): Promise<ApiDecoded> {
-  const { bytes, total = bytes.length, next } = part;
   const item = await decodeItem(part, decoder, signal, { as, mask });
   const { content: own, record, hidden } = item;
   const value = exportItem(item, toPlain);
@@ -35,10 +34,7 @@ export async function exportedValue(
     };
   const { format, chosen, schema } = own;
   const reasons = (own.problems ?? []).map(problemText);
-  if (next !== undefined || total > bytes.length)
-    reasons.push(text("Only the first {0} were read.", size(bytes.length)));
-  // For a collection, the number of elements says more than the size of its JSON.
-  if (next !== undefined && part.language && part.notice) reasons.push(part.notice);
+  reasons.push(...explainRest(part));
   reasons.push(...listOmissions(part));
   if (mask && own.value !== WITHHELD && hasWithheldPart(own.value)) reasons.push(PARTLY_WITHHELD);
   if (mask && record?.headers.some(([, header]) => hasWithheldPart(header.value))) reasons.push(PARTLY_WITHHELD);
@@ -53,6 +49,19 @@ export async function exportedValue(
     ...apiDecodeCoverage(coverageOf(1, ...reasons.map((why) => gap(why))), render),
   };
 }
+
+function explainRest({ bytes, total = bytes.length, next, language, notice }: DocumentPart): readonly Text[] {
+  if (next === undefined && total <= bytes.length) return [];
+  const read = text("Only the first {0} were read.", size(bytes.length));
+  // For a collection, the number of elements says more than the size of its JSON.
+  return next !== undefined && language && notice ? [read, notice] : [read];
+}
+
+/** The gaps of a value that are about what the server has beyond it. */
+export const listGapsBeyond = (part: DocumentPart): readonly Text[] => [
+  ...explainRest(part),
+  ...(part.omitted ? [part.omitted] : []),
+];
 
 function listGuesses({ content, record }: DecodedItem): readonly ApiGuess[] {
   if (!record) return [];

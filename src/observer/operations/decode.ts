@@ -19,21 +19,23 @@ import { maskTable } from "../masking/mask-table";
 import { suggestNearest } from "../names/suggest-name";
 import type { Observer } from "../observer";
 import { openQueriedTable } from "../search/queried-table";
+import { findSearchOffer } from "../search/unused-options";
 import { fileName, openClusterTable } from "../tables/open-table";
 import { isTableChain, ruleAt, rulePath, tableFormats, textRuleAt } from "../tables/table-rule";
 import { type Call, chooseExport } from "./call";
 import { addHints, apiDecodeCoverage, apiOrigin } from "./completeness";
 import { assertMayRead } from "./decide-trace";
-import { exportedValue } from "./decode-value";
-import { PAGE_SIZE } from "./input";
+import { exportedValue, listGapsBeyond } from "./decode-value";
+import { InvalidOption, PAGE_SIZE } from "./input";
+import { limitEntries } from "./limit-entries";
 import { parseFormat } from "./parse-format";
 import { VALUES_OF_MATCHES } from "./run-in-scope";
 
 interface DecodeInput {
   readonly as?: string;
   readonly columns?: readonly string[];
-  /** the index of the first row */
-  readonly cursor?: number;
+  /** the index of the first row, or a cursor of `limitEntries` */
+  readonly cursor?: number | string;
   readonly limit?: number;
 }
 
@@ -41,6 +43,11 @@ interface DecodedPart extends ApiDecoded {
   /** only for agents: the address of the following part of a large collection */
   readonly next?: string;
 }
+
+type RowInput = DecodeInput & { readonly cursor?: number };
+
+/** The entries of a list or the records of a topic that an agent gets by default. A hash is one record, and stays whole. */
+const AGENT_ENTRIES = 20;
 
 const ALL_ENTRIES = text(
   "For all entries, use search with {0} and {1}.",
@@ -66,7 +73,8 @@ const lastTables = new WeakMap<Observer, { readonly key: string; readonly table:
 /** A page of rows if the address is a table, and otherwise its value. */
 export async function decode(call: Call, input: DecodeInput): Promise<ApiDecoded> {
   const result = await decodeAddress(call, input);
-  const isUnused = !result.rows && Boolean(input.columns?.length || input.limit || input.cursor);
+  const isPaged = result.total !== undefined;
+  const isUnused = !result.rows && Boolean(input.columns?.length || (!isPaged && (input.limit || input.cursor)));
   return addHints(call.render, result, isUnused && NO_ROWS);
 }
 
@@ -84,20 +92,22 @@ async function decodeAddress(given: Call, input: DecodeInput): Promise<ApiDecode
       what: text("Only data files can be read together."),
       fix: VALUES_OF_MATCHES,
     });
-  if (!node.tabular || (node.readable && call.mask?.hidesAll)) return decodeValue(call, input.as);
+  if (!node.tabular || (node.readable && call.mask?.hidesAll)) return decodeValue(call, input);
+  const { cursor } = input;
+  if (typeof cursor === "string") throw new InvalidOption("cursor must be the cursor of the previous page");
   const rules = observer.profiles.rulesFor(address.profile);
   const chain =
     asked ?? (node.readable ? await ruleAt(address, rules, observer, signal) : textRuleAt(rulePath(address), rules));
-  if (node.readable && !(await hasRows(call, chain))) return decodeValue(call, input.as);
+  if (node.readable && !(await hasRows(call, chain))) return decodeValue(call, input);
   const chosen = asked ? "asked" : chain ? "rule" : "content";
   try {
-    return { chosen, ...(await decodeRows(call, await openRows(given, input, chain), input)) };
+    return { chosen, ...(await decodeRows(call, await openRows(given, input, chain), { ...input, cursor })) };
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
     const what = text("This file cannot be shown as a table.");
     if (!node.readable || input.cursor !== undefined) throw new Failure({ code: "invalid", what, why: error.why });
     // No table: returns the value itself, and why there are no rows.
-    const value = await decodeValue(call, undefined);
+    const value = await decodeValue(call, {});
     const gaps = value.coverage.gaps.map(({ why }) => gap(verbatim(why)));
     return { ...value, ...apiDecodeCoverage(coverageOf(0, gap(error.why), ...gaps), render) };
   }
@@ -105,18 +115,35 @@ async function decodeAddress(given: Call, input: DecodeInput): Promise<ApiDecode
 
 async function decodeValue(
   { observer, address, signal, mask, frontEnd, render }: Call,
-  as: string | undefined,
+  { as, limit, cursor }: DecodeInput,
 ): Promise<DecodedPart> {
   const range = { offset: 0, length: MAX_VALUE_BYTES, decoded: true };
   const part = (await observer.readInnerValue(address, range, signal)) ?? (await observer.read(address, range, signal));
   const decoder = (await observer.decoder(address, signal)) ?? observer.createDecoder(address.profile);
   const next = frontEnd.isAgent && part.language && part.next && formatAddress({ ...address, part: part.next });
-  return {
+  const whole = {
     ...(await exportedValue(part, as, decoder, signal, mask, chooseExport(frontEnd), render)),
     ...apiOrigin(part.origin),
-    ...(next && { next }),
-    ...(part.hasEntries && part.next !== undefined && { hint: render(ALL_ENTRIES) }),
   };
+  const offer = findSearchOffer(observer, address);
+  const isTopic = offer?.finds === "records" && !offer.isRecord?.(address);
+  const isList = isTopic || (part.hasEntries && Array.isArray(whole.value));
+  const size = limit ?? (isList && frontEnd.isAgent ? AGENT_ENTRIES : undefined);
+  const isPaged = (isList || part.hasEntries) && (size ?? cursor) !== undefined;
+  const after = typeof cursor === "string" ? cursor : undefined;
+  const page = isPaged ? limitEntries(whole.value, isTopic, size ?? Number.POSITIVE_INFINITY, after) : undefined;
+  if (page?.cursor === undefined)
+    return {
+      ...whole,
+      ...page,
+      ...(next && { next }),
+      ...(part.hasEntries && part.next !== undefined && { hint: render(ALL_ENTRIES) }),
+    };
+  // What lies beyond the value concerns only its last page.
+  const beyond = listGapsBeyond(part).map(render);
+  const gaps = whole.coverage.gaps.filter(({ why }) => !beyond.includes(why)).map(({ why }) => gap(verbatim(why)));
+  const { why: _why, problem: _problem, ...rest } = whole;
+  return { ...rest, ...page, ...apiDecodeCoverage(coverageOf(whole.coverage.read, ...gaps), render) };
 }
 
 /** Whether a file is a table: by the requested format, by its name (also `.csv.gz`), or by its first bytes. */
@@ -131,7 +158,7 @@ async function hasRows({ observer, address, signal }: Call, chain: Chain | undef
 async function decodeRows(
   call: Call,
   table: Table,
-  { cursor: first = 0, limit = PAGE_SIZE, columns: names }: DecodeInput,
+  { cursor: first = 0, limit = PAGE_SIZE, columns: names }: RowInput,
 ): Promise<Omit<ApiDecoded, "chosen">> {
   const wanted = names?.map((name) => findColumn(table, name));
   const take = first > 0 && !call.mask && call.frontEnd.takeBatch;

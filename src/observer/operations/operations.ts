@@ -20,10 +20,15 @@ import { addHints } from "./completeness";
 import { apiHealth } from "./health";
 import { flag, PAGE_SIZE, parseInput, string, strings, wholeNumber } from "./input";
 import { readLag } from "./lag";
+import { addPending, limitLag } from "./lag-rows";
+import { withOpenRange } from "./open-range";
+import { withPositions } from "./parse-position";
 import { listProfiles, type ProfileList } from "./profiles";
 import { COUNT_INPUT, SEARCH_INPUT } from "./query-input";
 import { readLocks } from "./read-locks";
 import { search } from "./search";
+import { WAIT } from "./wait";
+import { waitForLag } from "./wait-for-lag";
 
 /** The result of each operation; src/api.ts describes them. They are plain data, which `exactJson` writes. */
 export interface Results<Link> {
@@ -56,6 +61,15 @@ export interface Operation<Name extends OperationName> {
   run<Link>(call: Call<Link>, options: unknown): Promise<Results<Link>[Name]>;
 }
 
+/** The index of a row, or the position in a list of entries that `limit-entries.ts` writes. */
+const DECODE_CURSOR = v.union(
+  [
+    v.pipe(v.string(), v.regex(/^after [\w-]+$/)),
+    v.pipe(v.union([v.string(), v.number()]), v.transform(Number), wholeNumber(0)),
+  ],
+  "the cursor of the previous page",
+);
+
 export const MARK_ID = v.string("the ID of a mark");
 
 /** Every public operation. All of them only read. A front end is a loop over this table; see `runOperation`. */
@@ -82,7 +96,7 @@ export const OPERATIONS: { readonly [Name in OperationName]: Operation<Name> } =
     {
       as: v.optional(string),
       columns: v.optional(strings),
-      cursor: v.optional(v.pipe(v.union([v.string(), v.number()], "a string"), v.transform(Number), wholeNumber(0))),
+      cursor: v.optional(DECODE_CURSOR),
       // Its default is not filled in here, since a limit that is given for a single value gets a hint.
       limit: v.optional(wholeNumber(1)),
     },
@@ -100,8 +114,15 @@ export const OPERATIONS: { readonly [Name in OperationName]: Operation<Name> } =
     {
       groups: v.optional(strings),
       since: v.optional(v.union([v.string(), v.number()], "a duration such as 1h, or a time")),
+      wait: WAIT,
+      pending: v.optional(flag),
+      limit: v.optional(wholeNumber(1)),
     },
-    readLag,
+    async (call, { wait, pending, limit, ...input }) => {
+      const read = () => readLag(call, input);
+      const result = limitLag(await (wait === undefined ? read() : waitForLag(call, input.groups, wait, read)), limit);
+      return pending ? addPending(call, result, limit) : result;
+    },
   ),
   jobs: operation(
     "address",
@@ -114,8 +135,8 @@ export const OPERATIONS: { readonly [Name in OperationName]: Operation<Name> } =
     async (call, input) => (await import("./jobs")).listJobs(call, input),
   ),
   locks: operation("address", { patterns: v.optional(strings, []) }, readLocks),
-  search: operation("profile", SEARCH_INPUT, search),
-  count: operation("profile", COUNT_INPUT, async (call, input) => (await import("./count")).count(call, input)),
+  search: query(operation("profile", SEARCH_INPUT, search)),
+  count: query(operation("profile", COUNT_INPUT, async (call, input) => (await import("./count")).count(call, input))),
   mark: operation("profile", { allowTrace: v.optional(flag) }, async (call, input) =>
     (await import("./changes")).mark(call, input),
   ),
@@ -132,6 +153,14 @@ export const OPERATIONS: { readonly [Name in OperationName]: Operation<Name> } =
     async (call, input) => (await import("./changes")).changes(call, input),
   ),
 };
+
+/** Adds what `search` and `count` do with their range. */
+function query<Name extends "search" | "count">({ run, ...rest }: Operation<NoInfer<Name>>): Operation<Name> {
+  return {
+    ...rest,
+    run: (call, given) => withPositions(given, (options) => withOpenRange(call, options, () => run(call, options))),
+  };
+}
 
 function operation<Name extends OperationName, Entries extends v.ObjectEntries>(
   target: Operation<Name>["target"],

@@ -1,8 +1,9 @@
 import * as v from "valibot";
 import type { SearchPosition } from "../../core/contract/search";
 import { flag, string, wholeNumber } from "./input";
+import { WAIT } from "./wait";
 
-const POSITION = "a whole number of milliseconds, { offset } with a whole number, or { group }";
+const POSITION = 'a time such as "10m", a whole number of milliseconds, { offset } with a whole number, or { group }';
 const integer = v.pipe(v.number(), v.safeInteger(POSITION));
 
 /** The schema of `from` and `to`. An offset may be given as digits, since JSON numbers lose those beyond 2^53. */
@@ -63,6 +64,7 @@ export const SEARCH_INPUT = {
   query: v.optional(string),
   order: v.optional(v.picklist(["newest", "oldest"], '"newest" or "oldest"')),
   values: v.optional(flag),
+  wait: WAIT,
   limit: v.optional(wholeNumber(1), 100),
   cursor: v.optional(string),
 };

@@ -6,7 +6,7 @@ import type { PathSelection } from "../../core/names/path-pattern";
 import { advise, joinSentences, type Text, text } from "../../core/text";
 import { nameOption } from "../../core/wording/advice";
 import type { Observer } from "../observer";
-import { findKey, findLevels, resolveScope } from "../search/scope";
+import { findKey, findLevels, resolveScope, resolveTopics } from "../search/scope";
 import type { Call } from "./call";
 import { addHints } from "./completeness";
 
@@ -45,7 +45,9 @@ export async function runInScope<Result extends object>(
   const takes = TAKES[name];
   if (!takes) return run({ address });
   const typed = takes === "pattern" && findLevels(observer, address) ? withQuestionMark(address) : address;
-  const scope = await resolveScope(observer, typed, frontEnd.isAgent === true, signal);
+  const scope =
+    (takes === "pattern" && resolveTopics(observer, withQuestionMark(address))) ||
+    (await resolveScope(observer, typed, frontEnd.isAgent === true, signal));
   const { pattern, keys, paths } = scope;
   if (pattern === undefined) return run(scope).catch(replaceFix(adviseOnName(observer, address, takes === "pattern")));
   if (takes === "name" || (takes === "paths" && !paths) || (takes === "prefix" && (keys || paths))) {
@@ -78,7 +80,7 @@ export function withQuestionMark(address: Address): Address {
 function adviseOnName(observer: Observer, address: Address, takesPattern: boolean): Text | undefined {
   const levels = findLevels(observer, address);
   if (!levels && address.path.some(hasWildcard))
-    return text("Only keys and paths can be patterns. To find the exact names, use list with a filter.");
+    return text("Only keys, paths and topics can be patterns. To find the exact names, use list with a filter.");
   if (levels && address.part !== undefined && takesPattern) return text("Write ? in a name or pattern as %3F.");
   return takesPattern && findKey(observer, address)
     ? text("For all keys that begin with this name, end it with *.")

@@ -10,6 +10,7 @@ import { compilePathPattern, isPathPattern } from "../../core/names/path-pattern
 import { namespaceAt } from "../../systems/kit/names/name-address";
 import { isLocalAddress } from "../local-files/addresses";
 import type { Observer } from "../observer";
+import { findSearchOffer } from "./unused-options";
 
 type Exists = (address: Address) => Promise<boolean>;
 
@@ -52,6 +53,16 @@ export async function resolveScope(
   if (findLevels(observer, address) === "paths") return resolvePath(address, exists);
   const key = findKey(observer, address);
   return key ? resolveKey(address, key.path.filter(Boolean).length - 1, exists) : { address };
+}
+
+/** The scope of a pattern for topics, whose names cannot have wildcards. Undefined for any other address. */
+export function resolveTopics(observer: Observer, address: Address): Scope | undefined {
+  const offer = findSearchOffer(observer, address);
+  const [list = "", name = "", ...below] = address.path;
+  const pattern = segmentText(name) ?? name;
+  if (offer?.finds !== "records" || offer.groupAt?.(address) || below.length || !isPathPattern(pattern))
+    return undefined;
+  return { address: { ...address, path: [list], part: undefined }, pattern, paths: compilePathPattern(pattern) };
 }
 
 /**

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
-import { parsePosition } from "../../../src/cli/flag-values";
 import { isRelativeTime, parseMoment } from "../../../src/core/input/moment";
 import { TIME_EXAMPLES } from "../../../src/core/input/time-examples";
 import { inEnglish } from "../../../src/core/text";
 import { parseStreamStart } from "../../../src/features/entries/parse-start";
+import { parsePosition } from "../../../src/observer/operations/parse-position";
 import { parseSince } from "../../../src/observer/operations/parse-since";
 import { parseTime } from "../../../src/systems/kafka/edits/offsets/parse-time";
 import { pinTimes } from "../../../src/vscode/panels/frame/pin-times";

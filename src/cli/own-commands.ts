@@ -1,0 +1,78 @@
+// The command line only imports. Where the fix is another write, it prints the command of the system's own tools.
+import type { ApiGroupLag, ApiLag } from "../api";
+import { segmentText } from "../core/address";
+import type { Connection } from "../core/contract/system";
+import { quoteForShell } from "../core/input/shell-words";
+import { findSystem } from "../systems/index";
+import { formatHostPort } from "../systems/kit/fields";
+
+export interface OwnCommand {
+  /** Completes "To …:". */
+  readonly purpose: string;
+  readonly line: string;
+}
+
+/** A consumer that has not read for this long is probably dead. */
+const DEAD_AFTER_MS = 60_000;
+
+/** A command for a POSIX shell. Undefined if a word has characters that a terminal would not show as they are. */
+function formatCommand(purpose: string, words: readonly (string | undefined)[]): readonly OwnCommand[] {
+  if (!words.every((word): word is string => word !== undefined && !/[\p{C}\p{Zl}\p{Zp}\ufffd]/u.test(word))) return [];
+  return [{ purpose, line: words.map((word) => (/^[\w.,:/-]+$/.test(word) ? word : quoteForShell(word))).join(" ") }];
+}
+
+const listServers = ({ system, values }: Connection) => findSystem(system)?.servers?.(values) ?? [];
+
+/** A login is left to the user, so that no password gets into a terminal or a CI log. */
+function callRedis(connection: Connection, database: string): readonly (string | undefined)[] {
+  const [server] = listServers(connection);
+  return ["redis-cli", "-h", server?.host, "-p", `${server?.port}`, "-n", database];
+}
+
+function skipRecord(connection: Connection, { group, verdict }: ApiGroupLag): readonly OwnCommand[] {
+  const { topic, partition, committed } = verdict.inputs;
+  if (!verdict.cause?.fix.includes("skip the record") || typeof committed !== "string") return [];
+  return formatCommand(`skip ${topic}/${partition}@${committed}, stop the consumers of the group and run`, [
+    "kafka-consumer-groups.sh",
+    ...["--bootstrap-server", listServers(connection).map(formatHostPort).join(",")],
+    // In this form, a name that begins with a dash is no option.
+    ...(group.startsWith("-") ? [`--group=${group}`] : ["--group", group]),
+    ...(`${topic}`.startsWith("-") ? [`--topic=${topic}:${partition}`] : ["--topic", `${topic}:${partition}`]),
+    ...["--reset-offsets", "--to-offset", `${BigInt(committed) + 1n}`, "--execute"],
+  ]);
+}
+
+function claimEntries(connection: Connection, { group, verdict, stream }: ApiGroupLag): readonly OwnCommand[] {
+  if (!stream || !verdict.advice?.includes("claim its pending entries")) return [];
+  const [database = "", key = "", name = ""] = group.split("/");
+  const running = stream.consumers?.find(({ idleMs }) => idleMs < DEAD_AFTER_MS)?.name;
+  const purpose = running ? "claim the entries" : "claim the entries, put the name of a running consumer for CONSUMER";
+  return formatCommand(purpose, [
+    ...callRedis(connection, database),
+    ...["XAUTOCLAIM", segmentText(key), segmentText(name), running ?? "CONSUMER", `${DEAD_AFTER_MS}`, "0"],
+  ]);
+}
+
+/** The commands that carry out the advice of `lag`. */
+export const listLagCommands = (connection: Connection, { groups }: ApiLag): readonly OwnCommand[] =>
+  groups
+    .filter(({ verdict }) => !verdict.ignored)
+    .flatMap((group) => [...skipRecord(connection, group), ...claimEntries(connection, group)]);
+
+const WRITES: readonly (readonly [commands: RegExp, advice: string])[] = [
+  [
+    /^(del|delete|rm|remove|unlink)$/,
+    "redis-cli UNLINK KEY, kafka-topics.sh --delete --topic TOPIC or hdfs dfs -rm PATH",
+  ],
+  [/^(reset|reset-offsets|skip|seek)$/, "kafka-consumer-groups.sh --group GROUP --topic TOPIC --reset-offsets"],
+  [
+    /^(produce|send|publish|set|put|write)$/,
+    "kafka-console-producer.sh or redis-cli SET, or pipe the data into import ADDRESS -",
+  ],
+];
+
+/** The advice for a command that this program lacks because it would write. */
+export function adviseOnWrite(command: string): string | undefined {
+  const advice = WRITES.find(([commands]) => commands.test(command))?.[1];
+  return advice && `Only import writes. Use the system's own command, such as ${advice}.`;
+}
