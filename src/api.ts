@@ -251,8 +251,10 @@ export interface ApiDecoded extends ApiOrigin {
   readonly why?: string;
   /** The same text as `why`. */
   readonly problem?: string;
-  /** The number of entries or records that were read, if `limit` or `cursor` has selected among them. */
+  /** The number of entries or records, if `limit` or `cursor` has selected among them. */
   readonly total?: number;
+  /** Takes the place of `total` if the server has more than the part that was read. */
+  readonly totalAtLeast?: number;
 }
 
 export interface ApiFact {

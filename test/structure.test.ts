@@ -86,6 +86,7 @@ describe("the editor, its manifest and the command line", () => {
   /** An ID in a string or a pattern, alone or before a kind or a command; as a key; or in an import from its folder. */
   const NAMED = new RegExp(String.raw`["'\x60](${ids})["'\x60]|\b(${ids})(\\*\.[\w(]|: )|systems/(${ids})/`);
   const EXCEPTIONS = {
+    "src/cli/commands.ts": "The help of mcp shows a whole profile.",
     "src/vscode/console/console-ids.ts": "The console has Redis' language, and released commands.",
     "src/vscode/console/consoles.ts": "The same.",
     "src/vscode/profiles/scan-host.ts": "Only Kafka has a file format of its own for connections.",

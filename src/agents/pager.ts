@@ -11,8 +11,9 @@ const MAX_CHARACTERS = 32_000_000;
 
 const DEFAULT_ROWS = 20;
 /** The lines that `limit` counts. The others, such as totals, gaps and findings, explain them. */
-const ROW =
-  /^(connection|parent|item|row|hit|group|jobQueue|job|lock|quorum|balance|partition|pending|added|changed|deleted) /;
+const ROW = /^(connection|parent|item|row|hit|group|jobQueue|job|lock|quorum|balance|partition|pending) /;
+/** The groups of `changes` summarize its rows. */
+const CHANGE = /^(added|changed|deleted) /;
 
 export interface Query {
   readonly tool: string;
@@ -77,7 +78,10 @@ export class Pager {
     const continued = [`Status: ${hasGaps ? "partial, " : ""}more follows.${gaps}`, next, ...notes];
     const cut = "The last line of data is cut, and continues on the next page.";
     const maxRows = Number(query.input.limit) || DEFAULT_ROWS;
-    const end = Math.min(findPageEnd(data, start, roomAfter([...continued, cut])), findRowsEnd(data, start, maxRows));
+    const end = Math.min(
+      findPageEnd(data, start, roomAfter([...continued, cut])),
+      findRowsEnd(data, start, query.tool === "changes" ? CHANGE : ROW, maxRows),
+    );
     const isCut = end < data.length && data[end] !== "\n";
     const hasMore = end < data.length || report.cursor !== undefined;
     if (hasMore) starts[page + 1] = data[end] === "\n" ? end + 1 : end;
@@ -89,11 +93,11 @@ export class Pager {
 }
 
 /** The end of the lines before the first row beyond `maxRows`. It looks no further than an answer can reach. */
-function findRowsEnd(data: string, start: number, maxRows: number): number {
+function findRowsEnd(data: string, start: number, row: RegExp, maxRows: number): number {
   let rows = 0;
   let end = start;
   for (const line of data.slice(start, start + 2 * MAX_ANSWER_BYTES).split("\n")) {
-    if (ROW.test(line) && ++rows > maxRows) return end - 1;
+    if (row.test(line) && ++rows > maxRows) return end - 1;
     end += line.length + 1;
   }
   return data.length;

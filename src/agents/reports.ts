@@ -49,7 +49,7 @@ export const REPORTS: Readonly<Record<ToolName, (call: ToolCall) => Promise<Repo
   async search({ run, options }) {
     const { hits, seen = [], searched, ...result } = await run("search", options);
     const problems = searched.filter(({ problem }) => problem);
-    const report = buildReport({ ...countRows(hits, result, options), ...result }, [
+    const report = buildReport({ hits: hits.length, ...countRows(hits, result, options), ...result }, [
       ...toLines("hit", hits),
       ...toLines("seen", seen),
       ...toLines("range", problems),

@@ -259,7 +259,7 @@ const TABLE = {
     examples: [
       "import cluster://dev/redis/0 carts.jsonl --profiles profiles.json --yes",
       "import cluster://dev/kafka/topics/orders failed.jsonl --profiles profiles.json",
-      "import cluster://dev/kafka/topics/orders - --as values --profiles profiles.json --yes < orders.txt",
+      "import cluster://dev/kafka/topics/orders - --as values --profiles profiles.json --yes",
     ],
   },
   mcp: {

@@ -33,7 +33,7 @@ export async function* readPages<P extends Page>(
     yield page;
     const rows = getRows(operation, page).length;
     // The entries of one value are a single page, whatever their number.
-    if ("total" in page) return;
+    if (operation === "decode" && !("rows" in page)) return;
     // A search that returns early has paused, at a failure or at its budget.
     if (page.cursor === undefined || (operation === "search" ? rows === 0 : page.cursor === cursor)) return;
     cursor = page.cursor;

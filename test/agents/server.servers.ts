@@ -80,7 +80,7 @@ describe("the MCP server", () => {
     const query = { address: `${REDIS}/0`, by: ["value.number"], allowTrace: true };
     const { lines } = await mcp.readAll("count", query);
     assert.equal(new Set(pickLines<{ values: number[] }>(lines, "group").map(({ values }) => values[0])).size, 450);
-    assert.match(await mcp.call("count", { ...query, limit: 2 }), /^Status: partial.*raise limit/s);
+    assert.match(await mcp.call("count", { ...query, limit: 2 }), /^Status: more follows.*"distinct":450/s);
   });
 
   it("reads a large value in pages, with its facts and every digit", async () => {
@@ -130,7 +130,7 @@ describe("the MCP server", () => {
       const { lines, pages } = await mcp.readAll("read", { address });
       assert.match(pages.at(-1)?.head[0] ?? "", /^Status: partial/);
       found.push(...(lines.join().match(/member \d+/g) ?? []));
-      address = pickLines<{ next?: string }>(lines, "result")[0]?.next;
+      address = pickLines<{ next?: string }>(lines, "result").at(-1)?.next;
     }
     assert.deepEqual(found, members);
   });
@@ -208,7 +208,7 @@ describe("the MCP server", () => {
       assert.match(parseAnswer(text).head[0] ?? "", /^Error: /);
       assert.match(text, expected);
     }
-    assert.match(await mcp.call("list", { cursor, limit: 1, filter: "" }), /^Status: partial, more follows/);
+    assert.match(await mcp.call("list", { cursor, limit: 1, filter: "" }), /^Status: more follows/);
   });
 
   it("ends a call that is canceled, and answers the next one", async () => {

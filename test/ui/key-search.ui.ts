@@ -72,6 +72,53 @@ describe("a search of keys that others mention", () => {
     await workbench.page.locator(".tab.active", { hasText: "Key: app:settings" }).waitFor();
   });
 
+  const waiting = () => workbench.page.locator(".statusbar-item", { hasText: "Waiting for a match" });
+
+  it("follows keys that come and go, and reports a match while it is hidden", async () => {
+    await panel.search("cache:page:*");
+    await panel.button("Open Prefix “cache:page:”").click();
+    await panel.has("the keys of the prefix", (rows) => rows.length === 8);
+    await panel.button("Live").click();
+    await panel.button("Notify on Match").waitFor();
+    await eventually(async () => {
+      await client.set("cache:page:new", `${Date.now()}`);
+      assert.ok(await panel.frame.getByText("cache:page:new").first().isVisible());
+    });
+    await client.del("cache:page:0", "cache:page:1");
+    await panel.has("the remaining keys", (rows) => rows.length === 7);
+    await panel.search("state = failed");
+    await panel.has("no keys", (rows) => rows.length === 0);
+    await panel.button("Notify on Match").click();
+    await workbench.picture("prefix-live");
+    await workbench.runCommand("View: Keep Editor");
+    await workbench.runCommand("File: New Untitled Text File");
+    await waiting().waitFor();
+    await client.mset("cache:page:3", '{"state":"done"}', "cache:page:4", '{"state":"failed"}');
+    await workbench.dismiss("New match for “state = failed” in shop › cache:page:: cache:page:4", "Show");
+    await waiting().waitFor({ state: "hidden" });
+  });
+
+  it("reports a field of a hash that comes to match", async () => {
+    await client.hset("app:settings", "a", '{"state":"failed"}', "b", '{"state":"new"}');
+    await panel.search("settings");
+    await panel.has("the hash", (rows) => rows.length === 1);
+    await panel.frame.locator(".list tbody").getByText("hash", { exact: true }).dblclick();
+    await workbench.page.locator(".tab.active", { hasText: "Key: app:settings" }).waitFor();
+    await panel.has("its fields", (rows) => rows.length === 3);
+    await panel.frame.getByRole("textbox", { name: "Find a field" }).fill("state = failed");
+    await panel.has("the old match", (rows) => rows.length === 1);
+    await panel.button("Notify on Match").click();
+    await panel.button("Stop Waiting for a Match").waitFor();
+    await waiting().waitFor();
+    await workbench.picture("key-waiting");
+    await eventually(async () => {
+      await client.hset("app:settings", "b", JSON.stringify({ state: "failed", at: Date.now() }));
+      assert.ok(await waiting().isHidden());
+    });
+    await workbench.picture("key-matched");
+    await workbench.dismiss("New match for “state = failed” in shop › app:settings: b", "Show");
+  });
+
   it("deletes the matches by name, and then asks about those that are left", async () => {
     await panel.search("cache:");
     await panel.button("Delete 8 Keys…").click();

@@ -297,8 +297,9 @@ describe("searching in the workbench", () => {
     await (await view.row("shop", "Topics", "orders")).locator(".monaco-icon-label").click();
     await tab("Topic: orders").waitFor();
     await panel.has("other records", (rows) => rows.length > 0);
+    await workbench.page.locator(".statusbar-item", { hasText: "Waiting for a match" }).waitFor();
     await tools.produce(TOPIC, [{ key: "broken", value: '{"order":900,"card":NaN}' }]);
-    await workbench.dismiss(`New match in shop › ${TOPIC}.`, "Show");
+    await workbench.dismiss(`New match for “card” in shop › ${TOPIC}: broken`, "Show");
     await workbench.page.locator(".tab.active", { hasText: `Tail: ${TOPIC}` }).waitFor();
     const warning = "Not valid JSON at character 21";
     await panel.frame.getByTitle(warning).click({ position: { x: 40, y: 8 } });

@@ -35,6 +35,12 @@ export class KeptHits {
     return this.byId.has(id);
   }
 
+  delete(id: string): void {
+    const known = this.byId.get(id);
+    if (known) this.bytes -= estimateSize(known);
+    this.byId.delete(id);
+  }
+
   add(hits: readonly SearchHit[]): void {
     for (const hit of hits) {
       if (this.newestDropped && compareAges(hit, this.newestDropped, 1) < 0) {

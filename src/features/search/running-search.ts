@@ -45,6 +45,8 @@ export interface SearchSnapshot {
   readonly live: boolean;
   /** The number of hits that were found by following. */
   readonly arrived: number;
+  /** The first hit of the last step that has found any by following. */
+  readonly newArrival?: SearchHit;
   /** The records that were recently written per second, whether they match or not. Only a live search has it. */
   readonly rate?: number;
   readonly records: number;
@@ -88,6 +90,7 @@ export class RunningSearch {
   /** True if hits were dropped since the last `more`, so that reading on would only drop others. */
   private isFull = false;
   private arrived = 0;
+  private newArrival: SearchHit | undefined;
   /** The number of offsets that were read by following, whether they match or not. */
   private followed = 0n;
   private read = { records: 0, bytes: 0, spent: 0 };
@@ -179,6 +182,7 @@ export class RunningSearch {
       canContinue: state === "failed" || state === "enough" || (state === "paused" && past.cursor !== undefined),
       live,
       arrived: this.arrived,
+      ...(this.newArrival && { newArrival: this.newArrival }),
       ...(live && rate !== undefined ? { rate } : {}),
       ...read,
     };
@@ -285,11 +289,12 @@ export class RunningSearch {
       this.follow = cursor === undefined ? undefined : { cursor, why, searched, unread, found };
       this.wanted = Math.min(MAX_HITS, this.wanted + step.hits.length);
       this.arrived += step.hits.length;
+      this.newArrival = step.hits[0] ?? this.newArrival;
       this.dropRemembered();
       const followed = step.searched.reduce((sum, { from, to }) => sum + to - from, 0n);
       const hasRead = followed !== this.followed || (sink !== undefined && step.read.records > 0);
       this.followed = followed;
-      if (step.hits.length || hasNewGap || hasRead) this.parts.changed();
+      if (step.hits.length || step.gone?.length || hasNewGap || hasRead) this.parts.changed();
       // If a producer is faster than the link, the end never comes, and the page would never be read.
       if (this.state === "searching") break;
     }
@@ -310,6 +315,7 @@ export class RunningSearch {
       spent: this.read.spent + this.clock.now() - begin,
     };
     const { dropped } = this.hits;
+    for (const address of step.gone ?? []) this.hits.delete(hitId({ address }));
     this.hits.add(step.hits);
     this.isFull ||= this.hits.dropped > dropped;
     return step;

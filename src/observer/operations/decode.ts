@@ -73,7 +73,7 @@ const lastTables = new WeakMap<Observer, { readonly key: string; readonly table:
 /** A page of rows if the address is a table, and otherwise its value. */
 export async function decode(call: Call, input: DecodeInput): Promise<ApiDecoded> {
   const result = await decodeAddress(call, input);
-  const isPaged = result.total !== undefined;
+  const isPaged = (result.total ?? result.totalAtLeast) !== undefined;
   const isUnused = !result.rows && Boolean(input.columns?.length || (!isPaged && (input.limit || input.cursor)));
   return addHints(call.render, result, isUnused && NO_ROWS);
 }
@@ -132,18 +132,27 @@ async function decodeValue(
   const isPaged = (isList || part.hasEntries) && (size ?? cursor) !== undefined;
   const after = typeof cursor === "string" ? cursor : undefined;
   const page = isPaged ? limitEntries(whole.value, isTopic, size ?? Number.POSITIVE_INFINITY, after) : undefined;
+  const beyond = listGapsBeyond(part).map(render);
+  const shown = page && {
+    value: page.value,
+    ...(beyond.length ? { totalAtLeast: page.total } : { total: page.total }),
+  };
   if (page?.cursor === undefined)
     return {
       ...whole,
-      ...page,
+      ...shown,
       ...(next && { next }),
       ...(part.hasEntries && part.next !== undefined && { hint: render(ALL_ENTRIES) }),
     };
   // What lies beyond the value concerns only its last page.
-  const beyond = listGapsBeyond(part).map(render);
   const gaps = whole.coverage.gaps.filter(({ why }) => !beyond.includes(why)).map(({ why }) => gap(verbatim(why)));
   const { why: _why, problem: _problem, ...rest } = whole;
-  return { ...rest, ...page, ...apiDecodeCoverage(coverageOf(whole.coverage.read, ...gaps), render) };
+  return {
+    ...rest,
+    ...shown,
+    cursor: page.cursor,
+    ...apiDecodeCoverage(coverageOf(whole.coverage.read, ...gaps), render),
+  };
 }
 
 /** Whether a file is a table: by the requested format, by its name (also `.csv.gz`), or by its first bytes. */

@@ -1,6 +1,7 @@
 import type { PanelId } from "../../features/features";
 import type { Monitors } from "../../observer/create-monitors";
 import type { FeatureContext } from "./frame/context";
+import { MatchWaits } from "./frame/match-waits";
 import { Preview } from "./frame/preview";
 import { activateDirectory } from "./pages/directory/directory";
 import { activateEntries } from "./pages/entries/entries";
@@ -23,7 +24,9 @@ export function activateFeatures(loader: Omit<FeatureContext, "preview">, monito
   const context = { ...loader, preview };
   context.extension.subscriptions.push(...preview.listen());
   context.addCommands({ keepPanelOpen: () => preview.tab?.keep() });
-  const search = activateSearch(context, monitors.lag);
+  const waits = new MatchWaits();
+  context.extension.subscriptions.push(waits);
+  const search = activateSearch(context, monitors.lag, waits);
   const { lag, showLag } = activateLag(context, monitors.lag, {
     search: search.open,
     showJobs: (...request): void => jobs.show(...request),
@@ -46,7 +49,7 @@ export function activateFeatures(loader: Omit<FeatureContext, "preview">, monito
     search,
     usage: activateUsage(context, search.show),
     diskUsage: activateDirectory(context),
-    entries: activateEntries(context),
+    entries: activateEntries(context, waits),
     queues: activateQueues(context, monitors.lag),
     listTable: activateListTable(context),
   } satisfies Record<PanelId, unknown>;

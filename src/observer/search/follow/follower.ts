@@ -55,14 +55,16 @@ export class Follower {
   private read = 0;
   private gaps: readonly Gap[] = [];
 
+  /** @param logStep Runs the steps of a source that follows by itself. */
   constructor(
     private readonly sessions: FollowedSessions,
     private readonly place: Address,
+    private readonly logStep: FollowedSessions["searchStep"] = (...step) => sessions.searchStep(...step),
   ) {}
 
   async step(request: SearchRequest, signal: AbortSignal): Promise<SearchStep> {
     this.source ??= await this.open(request, signal);
-    if (this.source === "log") return this.sessions.searchStep(this.place, { ...request, follow: true }, signal);
+    if (this.source === "log") return this.logStep(this.place, { ...request, follow: true }, signal);
     const passed = Number(request.cursor ?? 0);
     this.pending = this.pending.slice(passed - this.passed);
     this.passed = passed;

@@ -1,6 +1,7 @@
 import type { SessionPool } from "../../../../src/connections/session-pool";
 import type { Address } from "../../../../src/core/address";
 import type { Session } from "../../../../src/core/contract/system";
+import { isFailure } from "../../../../src/core/failure";
 import { decodedLine } from "../../../../src/core/values/decoded-json";
 import { Sessions } from "../../../../src/observer/sessions";
 import { ChannelSearch } from "../../../../src/vscode/panels/pages/search/kinds/channel-search";
@@ -26,7 +27,7 @@ export class Listener {
     this.panel = new ChannelSearch(new Sessions({ run, connection } as SessionPool), address, () => [], {
       intervalMs: 1_000,
       listener: () => {},
-      notify: (failure) => this.notifications.push(failure?.message ?? "match"),
+      beginWait: () => (outcome) => outcome && this.notifications.push(isFailure(outcome) ? outcome.message : "match"),
     });
     this.search(choices);
   }

@@ -27,9 +27,12 @@ import { openDocument, toUri } from "../../../uris";
 import type { FeatureContext } from "../../frame/context";
 import { addPanel } from "../../frame/feature";
 import type { PanelKind } from "../../frame/kind";
+import type { MatchWaits } from "../../frame/match-waits";
+import type { Panels } from "../../frame/panels";
 import { TableWriter } from "../../frame/table-writer";
 import { askStart } from "./ask-start";
 import { saveCell } from "./cell-edit";
+import { EntryBells } from "./entry-bell";
 import { copiedValue, entryDetails, exportedEntries, GONE } from "./entry-details";
 import { explainUnsaved, findEditable, getChangedColumn } from "./entry-fields";
 import { buildQuery, entryFrame } from "./entry-frame";
@@ -62,7 +65,7 @@ const KEY_EDITS = new Map([
 ]);
 
 /** The page of a collection. */
-export function activateEntries(context: FeatureContext): void {
+export function activateEntries(context: FeatureContext, waits: MatchWaits): void {
   const { documents } = context.services;
   const open: OpenPages = new Map();
   const form = new PreferredForm(context.extension.globalState, context.preview);
@@ -70,8 +73,17 @@ export function activateEntries(context: FeatureContext): void {
   const addCommands: FeatureContext["addCommands"] = (added) => {
     for (const [id, show] of Object.entries(added)) context.addCommands({ [id]: form.wrap(show) });
   };
-  addPanel({ ...context, addCommands }, feature, {
-    kind: entriesPanel(context, open, form),
+  const createBells = (changed: () => void): EntryBells =>
+    new EntryBells({
+      observer: context.services.observer,
+      waits,
+      describe: (key) => ({ subject: panels.subject(key), command: feature.show }),
+      showPage: (key) => panels.show(key),
+      changed,
+      report: context.report,
+    });
+  const panels: Panels<FollowedSnapshot> = addPanel({ ...context, addCommands }, feature, {
+    kind: entriesPanel(context, open, form, createBells),
     noConnection: text("No profile has a Redis connection."),
     wanted(address) {
       refresh(address);
@@ -99,7 +111,12 @@ function findObstacle(observer: Observer, address: Address, snapshot: EntriesSna
   return isSmallCollection(snapshot) ? undefined : "size";
 }
 
-function entriesPanel(context: FeatureContext, open: OpenPages, form: PreferredForm): PanelKind<FollowedSnapshot> {
+function entriesPanel(
+  context: FeatureContext,
+  open: OpenPages,
+  form: PreferredForm,
+  createBells: (changed: () => void) => EntryBells,
+): PanelKind<FollowedSnapshot> {
   const { services, editor } = context;
   const { observer } = services;
   /** The zone in which the pages show local times. The extension may run in another one. */
@@ -108,6 +125,8 @@ function entriesPanel(context: FeatureContext, open: OpenPages, form: PreferredF
   const redraw = () => {
     for (const listener of listeners) listener();
   };
+  const bells = createBells(redraw);
+  context.extension.subscriptions.push(bells);
   return {
     id: feature.id,
     title: text("Key"),
@@ -118,6 +137,7 @@ function entriesPanel(context: FeatureContext, open: OpenPages, form: PreferredF
       return entryFrame(reader, labelPath(observer.connection(address), address.path), snapshot, {
         view: choices?.view,
         history: open.get(formatAddress(address))?.history,
+        notifies: bells.isOn(address),
         skipsQuestion: !settings.confirmsCellEdits(),
       });
     },
@@ -246,6 +266,8 @@ function entriesPanel(context: FeatureContext, open: OpenPages, form: PreferredF
       case "add":
       case "addFromFile":
         return add && (() => submit(key, add, [key]));
+      case "notify":
+        return snapshot && (() => bells.toggle(key, snapshot.query));
       case "askAgain":
         return () => setConfirmsCellEdits(true).then(redraw);
       case "document":

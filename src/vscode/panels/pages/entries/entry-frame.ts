@@ -76,6 +76,8 @@ interface PageState {
   readonly history?: EditHistory;
   /** True: the user has turned off the question for single cells. */
   readonly skipsQuestion?: boolean;
+  /** True while “Notify on Match” waits for this key. */
+  readonly notifies?: boolean;
 }
 
 /** @param path the labels of the database and the key */
@@ -83,7 +85,7 @@ export function entryFrame(
   reader: LocaleContext,
   path: readonly string[],
   snapshot?: FollowedSnapshot,
-  { view, history, skipsQuestion }: PageState = {},
+  { view, history, skipsQuestion, notifies }: PageState = {},
 ): FrameParts {
   const write = new TableWriter(reader);
   const frame = {
@@ -107,6 +109,9 @@ export function entryFrame(
       ? action("follow", text("Live"), { icon: "play", title: write.say(OBSTACLES[obstacle]) })
       : []),
   ];
+  const bell = notifies
+    ? action("notify", text("Stop Waiting for a Match"), { icon: "bell-slash" })
+    : action("notify", text("Notify on Match"), { icon: "bell" });
   const selection = buildSelection(snapshot, write);
   const menu = [
     // The button for the matches takes the place of the toolbar's.
@@ -117,7 +122,7 @@ export function entryFrame(
   ];
   return {
     ...frame,
-    heading: { ...frame.heading, menu },
+    heading: { ...frame.heading, menu, buttons: [...bell, ...(frame.heading.buttons ?? [])] },
     updates: obstacle === undefined ? undefined : "onRequest",
     filterLabel: write.say(find),
     filterMode: describeMode(query, write),

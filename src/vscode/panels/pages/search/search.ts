@@ -1,21 +1,21 @@
 import { l10n } from "vscode";
 import { type Address, formatAddress, parseAddress, shownPath } from "../../../../core/address";
 import type { WrittenRecord } from "../../../../core/contract/edit";
-import { Failure } from "../../../../core/failure";
+import { Failure, isFailure } from "../../../../core/failure";
 import { text } from "../../../../core/text";
 import { search as feature } from "../../../../features/features";
 import type { LagService } from "../../../../observer/monitors/lag-service";
+import { nameMatch } from "../../../../observer/search/follow/name-match";
 import { labelPath } from "../../../../systems/index";
-import type { SearchChoices } from "../../../../webview/panel/protocol/search";
+import type { Query, SearchChoices } from "../../../../webview/panel/protocol/search";
 import { EVERYTHING } from "../../../../webview/panel/search/choices";
 import { getMeaning, withMeaning } from "../../../../webview/panel/search/meaning";
 import type { Target } from "../../../command-kit/command";
 import type { WantedText } from "../../../command-kit/find-everywhere";
-import { localize } from "../../../localize";
-import { inform } from "../../../notifications";
 import type { FeatureContext } from "../../frame/context";
 import { addPanel } from "../../frame/feature";
 import type { InitialChoices } from "../../frame/kind";
+import { type MatchWaits, reportMatch } from "../../frame/match-waits";
 import { keptSearch } from "../../frame/messages";
 import type { Panels } from "../../frame/panels";
 import { runFindEverywhere } from "./find-everywhere";
@@ -27,6 +27,7 @@ import { FIRST_TAB, type PageSnapshot } from "./page/page-search";
 import type { KindHost } from "./page/search-kind";
 import { createSearchPage } from "./page/search-page";
 import { choosePlaces } from "./places";
+import type { EndWait } from "./reading/match-notifier";
 import { getChosenFields } from "./rows/hit-fields";
 import { OPEN_PREFIX } from "./rows/pattern-hint";
 
@@ -34,7 +35,7 @@ import { OPEN_PREFIX } from "./rows/pattern-hint";
 export type OpenSearch = (address: Address, wanted?: string) => void;
 
 /** The Search panel: for records of a topic, for keys, for files, and for all of them at once. */
-export function activateSearch(context: FeatureContext, lag: LagService) {
+export function activateSearch(context: FeatureContext, lag: LagService, waits: MatchWaits) {
   const { services } = context;
   const noConnection = text("No profile has a connection that can be searched yet.");
   const awaited = new AwaitedRecord({
@@ -48,7 +49,7 @@ export function activateSearch(context: FeatureContext, lag: LagService) {
     ...createPageHost(context, lag, (address, range) => show(address, { ...EVERYTHING, ...range })),
     context,
     formatPath: (address) => shownPath(labelPath(services.observer.connection(address), address.path)),
-    notify: (address, failure) => void notify(address, failure).catch(context.report),
+    beginWait,
     onDidRead: (address, state) => awaited.update(address, state),
     askScope,
     followHint,
@@ -96,13 +97,17 @@ export function activateSearch(context: FeatureContext, lag: LagService) {
     return search ? { search } : {};
   }
 
-  async function notify(address: Address, failure?: Failure): Promise<void> {
-    const subject = panels.subject(address);
-    const message = failure
-      ? text("The live search of {0} has stopped. {1}", subject, failure.what)
-      : text("New match in {0}.", subject);
-    const button = l10n.t("Show");
-    if ((await inform(localize(message), button)) === button) panels.show(address, FIRST_TAB);
+  function beginWait(address: Address, { text: wanted, pattern, key, conditions }: Query): EndWait {
+    const condition = [wanted, pattern, key, ...conditions].filter(Boolean).join(", ");
+    const wait = { address, subject: panels.subject(address), condition, command: feature.show };
+    const remove = waits.add(wait);
+    return (outcome) => {
+      remove();
+      if (!outcome) return;
+      reportMatch(wait, isFailure(outcome) ? outcome : nameMatch(outcome))
+        .then((isWanted) => isWanted && panels.show(address, FIRST_TAB))
+        .catch(context.report);
+    };
   }
 
   const findEverywhere = (target?: Target | WantedText) => runFindEverywhere(services, target, show);

@@ -12,6 +12,7 @@ import { buildMatchButtons } from "../actions/match-actions";
 import { isTransfer, offerTransfer, transferMatches } from "../actions/transfer-matches";
 import type { KindHost, SearchKind } from "../page/search-kind";
 import { PanelSearch } from "../reading/panel-search";
+import { canFollow } from "../reading/query-run";
 import { buildFailureCells, buildFailureFacts, findLastSend } from "../rows/dead-letters";
 import { hitDetails } from "../rows/hit-details";
 import { searchFrame, searchTable } from "../rows/hit-rows";
@@ -83,7 +84,7 @@ function chooseControls(sessions: Sessions, places: readonly Address[]): SearchC
   return {
     takesPatterns: findUnit(sessions, places) === "keys",
     withoutRange: !places.some((place) => offerAt(place)?.hasTimes || offerAt(place)?.hasEntries?.(place)),
-    withoutLive: !places.some((place) => offerAt(place)?.follows?.(place)),
+    withoutLive: !places.some((place) => canFollow(sessions, place)),
     withoutCount: places.some((place) => isTransient(sessions, place)),
   };
 }

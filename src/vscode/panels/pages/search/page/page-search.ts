@@ -15,6 +15,7 @@ import {
 import type { Choices } from "../../../../../webview/panel/protocol/messages";
 import { type Query, type SearchChoices, WHOLE_HISTOGRAM } from "../../../../../webview/panel/protocol/search";
 import type { InitialChoices, PanelSubscription } from "../../../frame/kind";
+import type { EndWait } from "../reading/match-notifier";
 import type { Pausing } from "../reading/panel-search";
 import type { PlacesSnapshot } from "../reading/snapshot";
 import { findScope } from "./page-histogram";
@@ -26,8 +27,8 @@ export interface PageHost
   onDidSend?(listener: () => void): () => void;
   /** Expressions: what fulfils one of them is hidden. */
   listHidingRules(): readonly string[];
-  /** Reports the first new match of a hidden page, or the failure that ended its search. */
-  notify?(address: Address, failure?: Failure): void;
+  /** Called when a hidden page begins to wait for a new match. */
+  beginWait?(address: Address, query: Query): EndWait;
   /** Gets each new state of a page. */
   onDidRead?(address: Address, state: MonitorState<PageSnapshot>): void;
   saveAllowTrace?(place: Address): void;

@@ -58,7 +58,7 @@ export function createSearchPage(findKind: FindKind, host: PageHost): TabbedKind
         findKind(address).createSearch(host.sessions, address, host.listHidingRules, {
           ...options,
           listener,
-          notify: (failure) => host.notify?.(address, failure),
+          beginWait: host.beginWait?.bind(host, address),
           saveAllowTrace: host.saveAllowTrace,
           isTraceHarmless: (...request) => host.sessions.isTraceHarmless(...request),
         });

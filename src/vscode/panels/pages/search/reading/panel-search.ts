@@ -2,7 +2,7 @@ import { type Address, containsAddress, formatAddress } from "../../../../../cor
 import { same } from "../../../../../core/collections/same";
 import type { SearchRequest, SearchStep } from "../../../../../core/contract/search";
 import type { Clock } from "../../../../../core/deadline";
-import { asFailure, type Failure } from "../../../../../core/failure";
+import { asFailure } from "../../../../../core/failure";
 import type { RunningSearch } from "../../../../../features/search/running-search";
 import type { MonitorState, SubscribeOptions } from "../../../../../features/subscription";
 import type { Sessions } from "../../../../../observer/sessions";
@@ -11,15 +11,15 @@ import type { Query } from "../../../../../webview/panel/protocol/search";
 import { staysPaused } from "../../../../../webview/panel/search/choices";
 import type { PanelSubscription } from "../../../frame/kind";
 import { isOnlyPlace } from "../../../frame/place-offer";
-import { MatchNotifier } from "./match-notifier";
+import { type EndWait, MatchNotifier } from "./match-notifier";
 import { checkQuery, isRepeated, isSameCount, isSameRange } from "./queries";
 import { QueryRun } from "./query-run";
 import type { PlacesSnapshot, Reading } from "./snapshot";
 import { TraceConsent } from "./trace-consent";
 
 interface PanelSearchOptions extends SubscribeOptions<PlacesSnapshot> {
-  /** Reports the first new match of a hidden panel, or the failure that ended its search. */
-  notify?(failure?: Failure): void;
+  /** Called when a hidden panel begins to wait for a new match. */
+  beginWait?(query: Query): EndWait;
   /** Sets `allowTrace` in the connection of a place. */
   saveAllowTrace?(place: Address): void;
   /** Absent: every trace needs consent. */
@@ -41,10 +41,10 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
   /** Unlike `paused`, false if the panel is only hidden. */
   protected pausedByUser = false;
   protected readonly consent = new TraceConsent((place) => this.options.saveAllowTrace?.(place));
-  private readonly notifier = new MatchNotifier((failure) => {
-    this.pause(true);
-    this.options.notify?.(failure);
-  });
+  private readonly notifier = new MatchNotifier(
+    () => this.query && this.options.beginWait?.(this.query),
+    () => this.pause(true),
+  );
 
   /** @param rules expressions: what fulfils one of them is hidden */
   constructor(
@@ -118,6 +118,7 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
   }
 
   dispose(): void {
+    this.notifier.cancel();
     this.query = undefined;
     this.stop(false);
   }

@@ -1,10 +1,12 @@
 import { connectionKey } from "../../../../../connections/session-pool";
 import { type Address, formatAddress, parseAddress } from "../../../../../core/address";
+import { getOrCreate } from "../../../../../core/collections/group-by";
 import type { ReadSource } from "../../../../../core/contract/read-source";
 import type { SearchHit, SearchRequest, SearchStep } from "../../../../../core/contract/search";
 import { inOrder } from "../../../../../features/search/kept-hits";
 import { RunningSearch, type RunningSearchParts, type SearchPlan } from "../../../../../features/search/running-search";
 import type { MonitorState } from "../../../../../features/subscription";
+import { Follower } from "../../../../../observer/search/follow/follower";
 import { requireLanguage } from "../../../../../observer/search/language";
 import { checkCountedRange } from "../../../../../observer/search/ranges";
 import type { Sessions } from "../../../../../observer/sessions";
@@ -33,11 +35,18 @@ interface QueryRunParts extends Pick<RunningSearchParts, "changed" | "clock"> {
   onListed(): void;
 }
 
+/** Whether a page offers Live: for a log, a collection, or the keys of a database or prefix. */
+export function canFollow(sessions: Sessions, place: Address): boolean {
+  const offer = findSearchOffer(sessions, place);
+  return Boolean(offer?.follows?.(place) || offer?.hasEntries?.(place) || offer?.placeAt?.(place)?.hasKeyTable);
+}
+
 /** One query at work: a `RunningSearch` in each of its places, which finds rows or counts groups. */
 export class QueryRun {
   private readonly matcher: RowQuery | PanelCount;
   private readonly plan: SearchPlan;
   private readonly searches: readonly { readonly address: Address; readonly search: RunningSearch }[];
+  private readonly followers = new Map<Address, Follower>();
   private readonly origins = new Map<Address, ReadSource>();
   private readonly arrivals = new WeakMap<SearchHit, number>();
   /** By connection. Each run finds that out again, since a server's settings can change. */
@@ -169,6 +178,13 @@ export class QueryRun {
     return this.parts.consent.allows(place) || this.harmless.get(connectionKey(place)) === true;
   }
 
+  private follow(address: Address, request: SearchRequest, signal: AbortSignal): Promise<SearchStep> {
+    const { sessions, step } = this.parts;
+    const { keys, keyTable } = this.plan;
+    const follower = getOrCreate(this.followers, address, () => new Follower(sessions, address, step));
+    return follower.step({ ...request, keys, ...(keyTable && { keyTable: { sharesScan: false } }) }, signal);
+  }
+
   private async step(address: Address, given: SearchRequest, signal: AbortSignal): Promise<SearchStep> {
     const { sessions, isTraceHarmless } = this.parts;
     if (isTraceHarmless && !this.harmless.has(connectionKey(address)) && !isTransient(sessions, address))
@@ -180,7 +196,9 @@ export class QueryRun {
     };
     if (request.statement) requireLanguage(sessions, address);
     if (request.sink) checkCountedRange(sessions.connection(address), request);
-    const step = await this.parts.step(address, request, signal);
+    const step = await (request.follow && canFollow(sessions, address)
+      ? this.follow(address, request, signal)
+      : this.parts.step(address, request, signal));
     this.readAt = Date.now();
     if (request.follow) for (const hit of step.hits) this.arrivals.set(hit, this.readAt);
     if (step.origin) this.origins.set(address, step.origin);
