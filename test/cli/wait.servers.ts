@@ -306,6 +306,19 @@ describe("waiting and following", () => {
     assert.deepEqual(((await redis.xpending(key, group)) as unknown[])[3], [["new one", "1"]]);
   });
 
+  it("gives a command with which Kafka's own tool skips a malformed record", async () => {
+    const topic = await create("malformed");
+    const group = `${NAME} it's $(echo a)`;
+    await tools.produce(topic, [order(1, "NEW"), order(2, "NEW"), { value: '{"id":3,"sta' }, order(4, "NEW")]);
+    await tools.commit(group, topic, [2]);
+    const { stderr } = await run("lag", kafkaUrl, "--groups", group);
+    const [, words] =
+      /^ {2}kafka-consumer-groups\.sh --bootstrap-server \S+ (.*)$/m.exec(stderr) ?? assert.fail(stderr);
+    const args = execFileSync("sh", ["-c", `printf '%s\\n' ${words}`], { encoding: "utf8" });
+    await tools.tool("consumer.group.ConsumerGroupCommand", args.trimEnd().split("\n"));
+    assert.equal((await runJson("lag", kafkaUrl, "--groups", group)).rows[0].partitions[0].committed, "3");
+  });
+
   it("reads as many records or entries as asked, and continues beside a writer", async () => {
     const topic = await create("limited");
     await tools.produce(

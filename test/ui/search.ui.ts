@@ -270,7 +270,7 @@ describe("searching in the workbench", () => {
     await workbench.quickInput.answer(TOPIC);
     const arrives = async () => {
       await tools.produce(TOPIC, [{ key: "tailed", value: "{}" }]);
-      return (await panel.rows()).filter((row) => row[3] === "tailed").length;
+      return (await panel.rows()).filter((row) => row.includes("tailed")).length;
     };
     await eventually("records that arrive later", arrives, (rows) => rows > 3);
     await panel.frame.getByTitle(/offsets, and \d+ written since/).waitFor();
