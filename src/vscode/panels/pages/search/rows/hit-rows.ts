@@ -166,6 +166,7 @@ function explainNoRows(snapshot: PlacesSnapshot | undefined): Text {
     const hasRange = wanted?.from || wanted?.to || wanted?.partitions;
     return hasRange ? text("There are no records in this range.") : text("There are no records.");
   }
+  if (unit === "keys") return text("Waiting for a match…");
   // A subscription has no stored range.
   return live.some(({ searched }) => searched.length) ? text("Waiting for records…") : text("Waiting for messages…");
 }
