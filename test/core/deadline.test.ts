@@ -39,6 +39,19 @@ describe("withDeadline", () => {
     assert.equal(told?.aborted, true);
   });
 
+  it("does not count our own work as the server's silence", async () => {
+    const work = async (signal: AbortSignal) => {
+      const slice = new TimeSlice();
+      // Several times the timeout, in slices between which timers run.
+      for (const end = performance.now() + 1_000; performance.now() < end;) {
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
+        await slice.next(signal);
+      }
+      return "done";
+    };
+    assert.equal(await withDeadline(what, 300, never, work), "done");
+  });
+
   it("ends at once when the caller leaves", async () => {
     const controller = new AbortController();
     const call = withDeadline(what, 60_000, controller.signal, () => new Promise<never>(() => {}));
