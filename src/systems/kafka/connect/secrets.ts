@@ -1,10 +1,10 @@
 // Connect returns configurations with their passwords, and exceptions repeat them.
 import { unescape as percentDecode } from "node:querystring";
 import { HIDDEN, isCommonText, listBase64Forms, listEscapedForms } from "../../../core/secrets/known-secrets";
+import { findSecretForms, type SecretRange } from "../../../core/secrets/secret-forms";
 import { isSecretName, PRIVATE_KEY_START } from "../../../core/secrets/secret-names";
 
 export type ConnectorConfig = Readonly<Record<string, string | null>>;
-type SecretSpan = readonly [start: number, end: number];
 
 /** Secrets of Kafka's clients and of connectors that the general names do not cover. */
 const SECRET_SETTING =
@@ -17,8 +17,6 @@ const PUBLIC_SETTING = /^(?:name|topics|connector\.class|tasks\.max)$|\.credenti
 /** The password in a URL, where it is not a port, and in Oracle's `thin:user/password@host`. */
 const URL_PASSWORD =
   /:\/\/[^\s/:]{0,256}:(?!\d{1,5}[/?;,])((?:(?!:\/\/)\S){1,2048})@|:(?:thin|oci):[^\s/@]{1,256}\/(\S{1,256})@/dg;
-/** The webhooks of Slack, Discord and Teams have their token in the path. */
-const WEBHOOK_PATH = /:\/\/(?:hooks\.[\w.-]{1,200}|[\w.-]{1,200}\/(?:api\/webhooks|webhookb2))\/([\w/@-]{1,2048})/dg;
 /** It ends with its last line, so that a stack trace keeps the causes after it. */
 const PRIVATE_KEY = new RegExp(`(${PRIVATE_KEY_START}[\\s\\S]*?(?:-----END [A-Z ]{0,40}-----|$))`, "dg");
 /** A line of a key's Base64, also after an escaped line break. */
@@ -99,9 +97,9 @@ export class ConnectorSecrets {
 const standsAlone = (source: string, start: number, end: number): boolean =>
   !/\w\.?$/.test(source.slice(Math.max(0, start - 2), start)) && !/^\.?\w/.test(source.slice(end, end + 2));
 
-/** The secrets that a text marks itself: in URLs, JDBC options, JAAS entries, headers, JSON and PEM. */
-function findEmbedded(source: string): readonly SecretSpan[] {
-  const matches: (RegExpExecArray | null)[] = [URL_PASSWORD, WEBHOOK_PATH, PRIVATE_KEY].flatMap((pattern) => [
+/** The secrets that have a known form, and those that a text marks itself: in URLs, JDBC options, JAAS entries, headers, JSON and PEM. */
+function findEmbedded(source: string): readonly SecretRange[] {
+  const matches: (RegExpExecArray | null)[] = [URL_PASSWORD, PRIVATE_KEY].flatMap((pattern) => [
     ...source.matchAll(pattern),
   ]);
   let end = 0;
@@ -112,8 +110,9 @@ function findEmbedded(source: string): readonly SecretSpan[] {
     matches.push(ASSIGNED_VALUE.exec(source));
     end = ASSIGNED_VALUE.lastIndex;
   }
-  return matches.flatMap((match) => {
+  const marked = matches.flatMap((match) => {
     const span = match?.indices?.slice(1).find(Boolean);
     return span && !HARMLESS.test(source.slice(...span)) ? [span] : [];
   });
+  return [...marked, ...findSecretForms(source)];
 }
