@@ -85,9 +85,10 @@ export const describeOrigin = (profile: string): Text =>
  * @param connections The fingerprints of the profile's connections.
  */
 export function computeAgentsFingerprint({ id, agents }: Profile, connections: readonly string[]): string {
-  // Without exceptions, the fingerprint is the one that earlier releases stored.
+  // Without exceptions and databases, the fingerprint is the one that earlier releases stored.
   const lists = [agents?.mask ?? [], connections, ...(agents?.except?.length ? [agents.except] : [])];
-  const serialized = JSON.stringify(["agents", id, ...lists.map((list) => [...list].sort())]);
+  const databases = agents?.databases?.length ? [{ databases: agents.databases }] : [];
+  const serialized = JSON.stringify(["agents", id, ...lists.map((list) => [...list].sort()), ...databases]);
   return createHash("sha256").update(serialized).digest("base64url");
 }
 
@@ -107,8 +108,11 @@ export function buildAgentsQuestion({ name, origin, production, connections, age
         ? text("Masked: fields named like passwords, secrets and tokens, and {0}.", whole(mask))
         : text("Masked: fields named like passwords, secrets and tokens."),
       ...(agents?.except?.length ? [text("Exempt from masking: {0}.", whole(agents.except.join(", ")))] : []),
+      ...(agents?.databases?.length
+        ? [text("Further Redis databases: {0}.", whole([agents.databases].flat().join(", ")))]
+        : []),
       text(
-        "Masking goes by field names, so it cannot hide a value in free text, in a key's name, in a job's positional arguments or in an unknown encoding.",
+        "Known forms of credentials and card numbers are hidden anywhere. Other values in free text, in a key's name or in an unknown encoding are visible.",
       ),
       ...(isOwnScope(origin)
         ? []

@@ -53,6 +53,8 @@ export interface AgentAccess {
   readonly mask: readonly string[];
   /** The names that are exempt from masking, such as that of a queue `password-reset`. */
   readonly except?: readonly string[];
+  /** The Redis databases that agents may read besides the one that a connection's URL names. */
+  readonly databases?: readonly number[] | "all";
 }
 
 /**
@@ -61,11 +63,13 @@ export interface AgentAccess {
  */
 const isAgentAccess = (raw: unknown): raw is Partial<AgentAccess> =>
   isRecord(raw) &&
-  Object.entries(raw).every(
-    ([member, names]) =>
-      (member === "mask" || member === "except") &&
-      Array.isArray(names) &&
-      names.every((name) => typeof name === "string" && /[\p{L}\p{N}*]/u.test(name) && !name.includes(",")),
+  Object.entries(raw).every(([member, names]) =>
+    member === "databases"
+      ? names === "all" ||
+        (Array.isArray(names) && names.every((number) => Number.isSafeInteger(number) && number >= 0))
+      : (member === "mask" || member === "except") &&
+        Array.isArray(names) &&
+        names.every((name) => typeof name === "string" && /[\p{L}\p{N}*]/u.test(name) && !name.includes(",")),
   );
 
 export const PROFILE_FIELDS = {
@@ -92,12 +96,13 @@ export const PROFILE_FIELDS = {
       type: ["boolean", "object"],
       default: false,
       markdownDescription: text(
-        "Lets coding agents read this profile. Passwords, secrets and tokens are masked, and so are the fields that `mask` lists by name or path. `except` lists harmless names, such as that of a queue `password-reset`.",
+        "Lets coding agents read this profile. Passwords, secrets and tokens are masked, and so are the fields that `mask` lists by name or path. `except` lists harmless names, such as that of a queue `password-reset`. `databases` allows Redis databases besides the one that the URL names.",
       ),
       additionalProperties: false,
       properties: {
         mask: { type: "array", items: { type: "string" } },
         except: { type: "array", items: { type: "string" } },
+        databases: { anyOf: [{ type: "array", items: { type: "integer", minimum: 0 } }, { enum: ["all"] }] },
       },
     },
     fallback: undefined,

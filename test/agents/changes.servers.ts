@@ -72,9 +72,11 @@ describe("the report of a run, for programs and agents", () => {
     assert.deepEqual(Object.fromEntries(days), { changed: [1, null], added: [undefined, 3] });
   });
 
-  it("has the differing fields of a large value on the first page, without masked ones", async () => {
-    const fields = '"fields":[{"path":"page-7","before":"1","after":"2"}]';
-    assert.ok((await ask({ id })).includes(`differs {"uri":"${DB}/stats",${fields}}`));
+  it("has the differing fields of a large value on the first page, with pseudonyms for masked ones", async () => {
+    const fields = '{"path":"page-7","before":"1","after":"2"}';
+    const [differs = ""] = /^differs .*\/stats".*/m.exec(await ask({ id })) ?? [];
+    assert.ok(differs.includes(fields));
+    assert.match(differs, /"before":"masked-[a-z]+","after":"masked-[a-z]+"/);
     const brief = await ask({ id, brief: true });
     assert.ok(brief.includes(fields));
     assert.doesNotMatch(brief, /page-8|canary|"cursor"/);

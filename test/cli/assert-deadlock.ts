@@ -40,5 +40,5 @@ export async function assertDeadlockReported(port: number, path: string): Promis
   );
   const [{ text, clients } = assert.fail()] = findings;
   assert.ok(text.includes(`${clients[0]} holds ${path}/x`), text);
-  assert.doesNotMatch(`${text} ${clients.join(" ")}`, / [abc]( |$)/);
+  assert.deepEqual(clients.toSorted(), ["a", "b", "c"]);
 }

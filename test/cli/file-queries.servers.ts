@@ -115,7 +115,7 @@ describe("queries of files in HDFS", () => {
     const top = `cluster://shop/hdfs/${TOP}`;
     try {
       const { hits } = await runOperation(observer, agent, "search", `${top}/a[1].csv`, { values: true });
-      assert.deepEqual(hits[0]?.value, { city: "Oslo", total: "10", password: "[masked]" });
+      assert.match(JSON.stringify(hits[0]?.value), /^\{"city":"Oslo","total":"10","password":"masked-[a-z]+"\}$/);
       const late = await runOperation(observer, { ...agent, maxSearchMs: 0 }, "count", `${top}/many.csv`, {
         by: ["id"],
       });

@@ -156,7 +156,7 @@ describe("the number format of delimited text", () => {
       compileMask({ mask: [] }, decodeEmbedded),
     );
     assert.equal((await countTable(table, { measure: "n" })).sum, "1200");
-    assert.match((await countTable(table, { measure: "password" })).warning, /One of them is "\[masked\]"\.$/);
+    assert.match((await countTable(table, { measure: "password" })).warning, /One of them is "masked-[a-z]+"\.$/);
   });
 
   it("is shared by the files of a directory", async () => {

@@ -235,7 +235,7 @@ const parsePast: Parse = (json) => toStablePast(JSON.parse(json));
 function parseStable(json: string): unknown {
   const masked = json
     .replace(/(?:localhost|127\.0\.0\.1):\d+/g, "host:port")
-    .replace(/masked-[\da-f]+/g, "masked-digest")
+    .replace(/masked-[a-z]{14}/g, "masked-digest")
     .replace(/(?<=[:,[])\d{16,}(?=[,\]}])/g, '{"integer":"$&"}');
   return JSON.parse(masked, toStable);
 }

@@ -455,6 +455,8 @@ export interface SearchMask {
   /** An object that stays the same as long as the same fields are masked. */
   readonly version: object;
   hides(field: string): boolean;
+  /** Whether the name of a key or entry has no effect on the mask of its value. Only then may `projection` decide it. */
+  ignores(name: string): boolean;
   /** The item as the filter sees it, for a source that derives another item from it. */
   maskItem(item: SearchedItem): Promise<SearchedItem>;
 }

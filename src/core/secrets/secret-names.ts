@@ -41,3 +41,18 @@ export function isSecretName(name: string): boolean {
       SECRET_WORDS.has(word) || SECRET_BEGINNING.test(word) || SECRET_ENDING.test((words[at - 1] ?? "") + word),
   );
 }
+
+/** The ID of a login, and the number and code of a card. In a connector's settings, `sid` is a database. */
+const PERSONAL_SECRET =
+  /(?:^| )(?:sid|j?sess(?:ion)? ?id|phpsessid|[cx]srf|cv[vc]|(?:card|cc) ?(?:number|num|no)|card ?(?:security|verification) ?code)$/;
+
+/** Like `isSecretName`, for the fields of stored data. */
+export const isSecretField = (name: string): boolean =>
+  isSecretName(name) || PERSONAL_SECRET.test(splitWords(name).join(" "));
+
+/** Occurs in the lower-case letters of each name that `isSecretField` accepts, as the source of a regular expression. */
+export const SECRET_STEM =
+  "pass|pw|secret|token|credential|authori|cookie|(?:api|access|private|signing|encryption|master|account|auth)key|jwt|otp|bearer|masterauth|sid|sess|[cx]srf|cv[vc]|card|ccn";
+
+/** Fields that hold the ID of a login if their value looks random, and otherwise something harmless: `refresh: "30s"`. */
+export const mayNameLogin = (name: string): boolean => /^(?:refresh|sess|session|session_?key)$/i.test(name);

@@ -1,6 +1,7 @@
 import { getOrCreate } from "../../core/collections/group-by";
 import type { Decoded } from "../../core/values/decoded";
 import { hidesRun, type RunReader } from "./encoded-run";
+import { HiddenValues } from "./hidden-values";
 import type { Mask } from "./mask";
 import type { ByteNotation } from "./notations";
 
@@ -28,6 +29,8 @@ export class Inspection {
 
   constructor(
     private readonly isAffected: IsAffected,
+    /** takes the values that the passes hide */
+    readonly hidden = new HiddenValues(),
     private readonly depth = 0,
     private readonly budget = {
       length: MAX_LENGTH,
@@ -77,7 +80,7 @@ export class Inspection {
     return {
       hidesName: (name) => mask.hides(name),
       isAffected: (value) =>
-        new Inspection(isAffected, depth + 1, budget).run((inner) => isAffected(value, mask, inner)),
+        new Inspection(isAffected, undefined, depth + 1, budget).run((inner) => isAffected(value, mask, inner)),
       decode: async (bytes) => {
         if (performance.now() - budget.pausedAt > MAX_BUSY_MS) {
           await new Promise((resolve) => setImmediate(resolve));

@@ -17,6 +17,8 @@ const MASKED_BY_NEIGHBORS = [
   /^(?:base64|data|clipped)$/,
 ];
 
+export const isMaskedByNeighbors = (name: string): boolean => MASKED_BY_NEIGHBORS.some((names) => names.test(name));
+
 /** The part of a constraint that may be sent. The source still has to return every list, whose items mask each other. */
 export async function maskConstraint(constraint: Constraint, mask: Mask): Promise<Constraint | undefined> {
   const maskEach = (parts: readonly Constraint[]) => Promise.all(parts.map((part) => maskConstraint(part, mask)));
@@ -25,7 +27,7 @@ export async function maskConstraint(constraint: Constraint, mask: Mask): Promis
   if (!("values" in constraint)) return undefined;
   const { path, values } = constraint;
   const inner = path.reduce((outer, name) => outer.enter(name), mask);
-  if (inner.hidesAll || path.some((name) => MASKED_BY_NEIGHBORS.some((names) => names.test(name)))) return undefined;
+  if (inner.hidesAll || path.some(isMaskedByNeighbors)) return undefined;
   for (const wanted of values.texts === "any" ? [] : values.texts)
     if (wanted.includes(MASKED) || wanted.includes(WITHHELD) || (await maskText(wanted, inner)) !== wanted)
       return undefined;

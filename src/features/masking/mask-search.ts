@@ -1,27 +1,63 @@
+// A search's shortcuts look at stored bytes. One is passed on only if a right guess of a hidden value ends like a wrong
+// one: without a hit, a gap or a hint.
+
 import type { Address } from "../../core/address";
-import { encodeUtf8 } from "../../core/bytes";
+import { isReadable } from "../../core/bytes";
 import { getOrCreate } from "../../core/collections/group-by";
-import type { SearchedItem, SearchFilter, SearchMask, SearchQuery, Undecided } from "../../core/contract/search";
+import type {
+  MatchResult,
+  SearchedItem,
+  SearchFilter,
+  SearchMask,
+  SearchProjection,
+  SearchQuery,
+  SearchSink,
+  Undecided,
+} from "../../core/contract/search";
 import { Failure } from "../../core/failure";
-import { type Text, text } from "../../core/text";
+import { PSEUDONYM } from "../../core/secrets/pseudonym";
+import { usesShortcuts } from "../../core/shortcuts";
+import { text } from "../../core/text";
 import type { Decoded } from "../../core/values/decoded";
-import { decodedLine } from "../../core/values/decoded-json";
-import { type Field, isNumbered, parseField } from "../search/fields";
-import { compileQuery } from "../search/filter";
-import { looseText } from "../search/words";
+import type { Condition } from "../search/condition";
+import { type Field, parseField } from "../search/fields";
+import { compileFilter, compileQuery } from "../search/filter";
+import { withoutPseudonyms } from "./hidden-values";
 import { MASKED, type Mask, WITHHELD } from "./mask";
-import { maskConstraint } from "./mask-constraint";
-import { hasWithheldPart, IN_PARTS, maskText, maskValue, PARTLY_WITHHELD, UNDECODED } from "./mask-value";
+import { isMaskedByNeighbors, maskConstraint } from "./mask-constraint";
+import { MaskedItem, maskItem } from "./mask-item";
+import { hideInBytes, toMarker } from "./mask-name";
+import { hasWithheldPart, PARTLY_WITHHELD, UNDECODED } from "./mask-value";
 import { lacksNames } from "./nameless";
+import { listMatches } from "./spans";
+import { VisibleField } from "./visible-fields";
 
 const MASKED_FIELD: Undecided = { why: text("A field of the query is masked here.") };
-const UNREAD = text("A part of the value could not be decoded.");
+
+const FORMAT_TAG = /"\$([^"]{1,100})"/g;
+const NAMES_PSEUDONYM = new RegExp(PSEUDONYM, "i");
+/** A text that cannot reach into a marker, or into the layout of a masked value. */
+const SIMPLE_TEXT = /^[\p{L}\p{N}_@][\p{L}\p{N}_@.:/ -]*$/u;
+const MARKER_WORDS = `${MASKED} ${WITHHELD} omitted too deep contains itself (exp `;
 
 /** Makes a search or count see only masked items, so that no result depends on a masked value. */
 export class MaskedSearch implements SearchMask {
+  readonly version: Mask;
   private readonly items = new WeakMap<SearchedItem, Promise<SearchedItem>>();
-  /** the fields of the query, and those that contain them */
-  private readonly fields: readonly Field[];
+  /** the fields of the query */
+  private readonly fields: readonly VisibleField[];
+  /** the fields that contain them */
+  private readonly parents: readonly Field[];
+  private readonly isCount: boolean;
+  /** true: the query looks for a pseudonym. Other conditions would only match its random letters by chance. */
+  private readonly seesPseudonyms: boolean;
+  /** true: the conditions only ask for given values, which no masked field has */
+  private readonly isEquality: boolean;
+  private readonly mayTakeShortcuts: boolean;
+  /** The query's text or key alone. An item that lacks it does not reach the other conditions, whose hints would tell. */
+  private readonly gate: SearchFilter | undefined;
+  /** true: an item whose stored bytes lack that text or key lacks it when it is masked, too */
+  private readonly isSimple: boolean;
 
   /**
    * Throws a `Failure` if the query names a masked field.
@@ -32,12 +68,9 @@ export class MaskedSearch implements SearchMask {
     private readonly maskAt: (address: Address) => Mask,
     private readonly place: Address,
     private readonly query: SearchQuery,
-    counted: readonly string[] = [],
+    counted?: readonly string[],
   ) {
-    const { fields } = compileQuery(
-      query,
-      counted.map((path) => parseField(path)),
-    );
+    const { fields, condition } = compileQuery(query, counted?.map((path) => parseField(path)) ?? []);
     const masked = fields.find(({ name }) => name !== undefined && this.hides(name));
     if (masked)
       throw new Failure({
@@ -45,15 +78,31 @@ export class MaskedSearch implements SearchMask {
         what: text("The field “{0}” is masked, so it cannot be searched, grouped or measured.", masked.name ?? ""),
         fix: text("Use other fields."),
       });
-    this.fields = fields.flatMap((field) => [field, ...listParents(field)]);
-  }
-
-  get version(): object {
-    return this.maskAt({ ...this.place, path: [] });
+    this.fields = fields.map((field) => new VisibleField(field));
+    this.parents = fields.flatMap(listParents);
+    this.isCount = counted !== undefined;
+    const { key, where = [] } = query;
+    const operands = where.map((one) => ("equals" in one ? one.equals : one.contains));
+    const written = [query.text, key, query.keyPattern, query.expression, ...operands].join(" ");
+    this.seesPseudonyms = NAMES_PSEUDONYM.test(written);
+    this.mayTakeShortcuts = usesShortcuts() && !/masked|withheld|\\/i.test(written);
+    this.isEquality =
+      this.mayTakeShortcuts &&
+      isEquality(condition) &&
+      this.fields.every(({ field, standsAlone }) => standsAlone || !condition.fields.includes(field));
+    const sought = query.text?.trim() || (typeof key === "string" && query.keyPattern === undefined ? key : "");
+    const alone = query.text?.trim() ? { text: query.text, matchCase: query.matchCase } : { key };
+    this.gate = sought ? compileFilter(alone) : undefined;
+    this.isSimple = this.mayTakeShortcuts && SIMPLE_TEXT.test(sought) && !MARKER_WORDS.includes(sought.toLowerCase());
+    this.version = maskAt({ ...place, path: [] });
   }
 
   hides(name: string): boolean {
     return this.maskAt(this.place).hides(name);
+  }
+
+  ignores(name: string): boolean {
+    return this.version.ignores(name) && !isMaskedByNeighbors(name);
   }
 
   maskItem(item: SearchedItem): Promise<SearchedItem> {
@@ -61,35 +110,147 @@ export class MaskedSearch implements SearchMask {
     return getOrCreate(this.items, item, () => maskItem(item, this.maskAt(item.address ?? this.place)));
   }
 
-  /** The filter without `literal` and `projection`, which look at stored bytes. */
   async wrap(filter: SearchFilter): Promise<SearchFilter> {
-    const { text, key, constraint, matchesName, readsKeyFacts, readsOrders, explainAbsentFields } = filter;
+    const { text, key, constraint, matchesName, readsKeyFacts, readsKeySize, readsOrders } = filter;
+    const sent =
+      constraint && !this.seesPseudonyms ? await maskConstraint(constraint, this.maskAt(this.place)) : undefined;
+    const hideName = (name: Uint8Array) => hideInBytes(name, this.version, this.seesPseudonyms ? undefined : toMarker);
     return {
       text,
-      key,
-      matchesName,
+      // The key tells where its records are, which a pseudonym does not.
+      key: this.seesPseudonyms ? undefined : key,
+      matchesName: matchesName && ((name) => matchesName(hideName(name))),
       readsKeyFacts,
-      readsKeySize: filter.readsKeySize,
+      readsKeySize,
       readsOrders,
-      explainAbsentFields,
-      constraint: constraint && (await maskConstraint(constraint, this.maskAt(this.place))),
+      explainAbsentFields: filter.explainAbsentFields,
+      literal: this.isSimple ? this.gate?.literal : undefined,
+      projection: this.mayTakeShortcuts ? this.wrapProjection(filter.projection) : undefined,
+      constraint: sent,
       mask: this,
-      matches: (item) => this.match(filter, item),
+      matches: (item) => this.match(filter, item, this.isEquality || sent !== undefined),
     };
   }
 
-  private async match(filter: SearchFilter, stored: SearchedItem) {
-    const item = await this.maskItem(stored);
-    const result = await filter.matches(item);
-    for (const field of this.fields) {
-      const { values } = await field.read(item);
-      if (values.includes(MASKED)) return MASKED_FIELD;
-      if (values.includes(WITHHELD)) return { why: item.problem("value") ?? UNDECODED };
-    }
-    if (result !== undefined || !this.query.text) return result;
-    const headers = await Promise.all(item.headers.map((_, at) => item.decodedHeader(at)));
-    return hasWithheldPart([await item.decoded("value"), headers]) ? { why: PARTLY_WITHHELD } : undefined;
+  /** @param mayProject false if a source would ask its server for `paths` alone, without what masks them */
+  wrapSink(sink: SearchSink, mayProject: boolean): SearchSink {
+    return {
+      readsContents: sink.readsContents,
+      prepare: async (item) => sink.prepare((await this.showsFields(item)) ? item : await this.maskItem(item)),
+      ...(mayProject &&
+        this.mayTakeShortcuts && {
+          paths: sink.paths,
+          addProjected: (projected) => this.accepts(projected.value) && sink.addProjected?.(projected) === true,
+        }),
+    };
   }
+
+  private accepts(value: Decoded): boolean {
+    return this.fields.every((field) => field.acceptsIn(value));
+  }
+
+  private wrapProjection(projection: SearchProjection | undefined): SearchProjection | undefined {
+    if (!projection) return undefined;
+    const ids = projection.paths.map((path) => path.join("."));
+    const all = this.fields.filter(({ field }) => field.inValue && ids.includes(field.inValue.id));
+    return {
+      paths: projection.paths,
+      excludes: (value) => (this.isEquality || all.every((one) => one.acceptsIn(value))) && projection.excludes(value),
+    };
+  }
+
+  /** Whether a count may take a stored item, because it reads only fields that masking would leave as they are. */
+  private async showsFields(stored: SearchedItem): Promise<boolean> {
+    const { text: wanted, key, keyPattern } = this.query;
+    if (!this.isCount || !this.mayTakeShortcuts || wanted || key !== undefined || keyPattern !== undefined)
+      return false;
+    if (stored.isMasked || stored.isPart || this.items.has(stored)) return false;
+    if (!stored.projected && stored.classify?.("value") !== "json") return false;
+    if (stored.address && !this.version.ignores(stored.address.path.join("/"))) return false;
+    for (const visible of this.fields) {
+      const found = visible.field.inValue && (await visible.field.read(stored));
+      // The hint about an absent field has the names of other fields.
+      if (!found || (found.values[0] ?? null) === null || !visible.accepts(found)) return false;
+    }
+    return true;
+  }
+
+  /** @param isNarrowed true if items whose stored fields do not meet the conditions may never get here */
+  private async match(filter: SearchFilter, stored: SearchedItem, isNarrowed: boolean): Promise<MatchResult> {
+    const { gate, query } = this;
+    if (await this.showsFields(stored)) return filter.matches(stored);
+    const isPlain = gate !== undefined && hasOnlyText(stored);
+    if (isPlain && this.isSimple && query.text && (await gate.matches(stored)) === undefined) return undefined;
+    const named = await this.maskItem(stored);
+    const hasConditions = !this.isCount || Object.values(query).some((one) => one !== undefined);
+    const item =
+      hasConditions && !this.seesPseudonyms && named instanceof MaskedItem ? named.withoutPseudonyms() : named;
+    const passed = await gate?.matches(item);
+    if (gate && typeof passed !== "string") return isPlain || !query.text ? undefined : explainOpaque(stored, item);
+    const result = await filter.matches(item);
+    const hidden = await this.findHiddenField(item);
+    if (!hidden) return result;
+    const mayBeSkipped = isNarrowed && (stored.shape !== "collection" || hasOnlyText(stored));
+    return result === undefined && mayBeSkipped && !this.isMaskedByName(stored) ? undefined : hidden;
+  }
+
+  private isMaskedByName({ address = this.place }: SearchedItem): boolean {
+    const mask = this.maskAt(address);
+    return this.fields.some(({ field }) => mask.hides(field.name ?? ""));
+  }
+
+  /** Why a field of the query has no value that a condition could test, if so. A count groups by pseudonyms. */
+  private async findHiddenField(item: SearchedItem): Promise<Undecided | undefined> {
+    for (const own of [...this.fields, ...this.parents]) {
+      const isOwn = own instanceof VisibleField;
+      const found = await (isOwn ? own.field : own).read(item);
+      if (found.values.includes(WITHHELD)) return { why: item.problem("value") ?? UNDECODED };
+      if (isOwn) own.note(found);
+      const isMasked = (value: unknown) =>
+        value === MASKED || (!isOwn && typeof value === "string" && withoutPseudonyms(value) === MASKED);
+      if (found.values.some(isMasked)) return MASKED_FIELD;
+    }
+    return undefined;
+  }
+}
+
+function isEquality({ form }: Condition): boolean {
+  if ("not" in form) return false;
+  if ("operands" in form) return form.operands.every(isEquality);
+  const { candidates, comparison } = form.outline ?? {};
+  return candidates !== undefined && candidates.texts !== "any" && !comparison;
+}
+
+/** Whether a generated document has a member as Base64, or in a format without names. */
+const hasBinaryMember = (document: string): boolean =>
+  document.includes('"base64"') || listMatches(document, FORMAT_TAG).some(([, tag = ""]) => lacksNames(tag, ""));
+
+/** Whether all parts of an item are stored as text. */
+function hasOnlyText(item: SearchedItem): boolean {
+  // An entry is masked already, and its class is all that is left of its bytes.
+  if (item.isEntry && item.classify?.("value") === "json") return true;
+  const value = item.text("value");
+  if (item.isEntry && value === WITHHELD) return false;
+  return (
+    !item.isPart &&
+    (value === undefined ? item.value === null : !item.shape || !hasBinaryMember(value)) &&
+    (item.key === null || item.text("key") !== undefined) &&
+    item.headers.every((header) => !header.value?.length || isReadable(header.value))
+  );
+}
+
+/** The gap of an item that has binary data which is withheld. No shortcut skips such an item. */
+async function explainOpaque(stored: SearchedItem, item: SearchedItem): Promise<Undecided | undefined> {
+  for (const role of ["value", "key"] as const) {
+    const why = (stored.isPart || stored.text(role) === undefined) && item.problem(role);
+    if (why) return { why };
+  }
+  for (const [at, { value }] of stored.headers.entries())
+    if (value?.length && !isReadable(value) && hasWithheldPart(await item.decodedHeader(at)))
+      return { why: PARTLY_WITHHELD };
+  // A source skips a record by its schema, but neither a row nor a document.
+  const isChecked = !stored.facts.has("offset");
+  return isChecked && hasWithheldPart(await item.decoded("value")) ? { why: PARTLY_WITHHELD } : undefined;
 }
 
 function listParents(field: Field): readonly Field[] {
@@ -112,82 +273,4 @@ function toRootField(field: Field): Field {
       return { values: isOwn ? [whole] : [whole, WITHHELD] };
     },
   };
-}
-
-/** A masked key, value or header. Its bytes and text are made from the masked value. */
-interface MaskedPart {
-  readonly bytes: Uint8Array | null;
-  readonly text?: string;
-  readonly value: Decoded;
-  readonly problem?: Text;
-}
-
-/** Max characters of a decoded value that are kept for an excerpt. */
-const MAX_EXCERPT_LENGTH = 400;
-
-const toTextPart = (content: string): MaskedPart => ({ bytes: encodeUtf8(content), text: content, value: content });
-
-const withhold = (problem: Text): MaskedPart => ({ bytes: encodeUtf8(WITHHELD), value: WITHHELD, problem });
-
-async function maskItem(item: SearchedItem, mask: Mask): Promise<SearchedItem> {
-  // The name of a key or file is a part of its address.
-  const name = item.address && { bytes: item.key, text: item.text("key"), value: await item.decoded("key") };
-  const parts: Record<"key" | "value", MaskedPart> = {
-    key: name ?? (item.key ? await maskPart(item, "key", mask.enter("key")) : { bytes: null, value: null }),
-    value: await maskPart(item, "value", mask),
-  };
-  const headers: Decoded[] = [];
-  for (const [at, { key }] of item.headers.entries()) {
-    const inner = mask.enter("headers").enter(looseText(key));
-    const value = inner.hidesAll ? MASKED : await item.decodedHeader(at);
-    headers.push(isNumbered(value) ? WITHHELD : await maskValue(value, inner));
-  }
-  return {
-    isMasked: true,
-    table: item.table,
-    isEntry: item.isEntry,
-    isPart: item.isPart,
-    key: parts.key.bytes,
-    value: parts.value.bytes,
-    shape: item.shape,
-    remarks: item.remarks,
-    headers: item.headers.map(({ key }) => ({ key, value: null })),
-    facts: item.facts,
-    text: (role) => parts[role].text,
-    classify: (role) => (item.classify?.(role) === "serialized" ? "serialized" : undefined),
-    decoded: async (role) => parts[role].value,
-    problem: (role) => parts[role].problem,
-    decodedHeader: async (at) => headers[at] ?? null,
-  };
-}
-
-async function maskPart(item: SearchedItem, role: "key" | "value", mask: Mask): Promise<MaskedPart> {
-  const bytes = item[role];
-  if (mask.hidesAll) return toTextPart(MASKED);
-  if (bytes === null) return { bytes, value: null };
-  // A part may begin inside a masked value. A row has no bytes, and its cells have names even if some are unread.
-  if (role === "value" && item.isPart && bytes.length > 0) return withhold(IN_PARTS);
-  const written = item.text(role);
-  const stored = await item.decoded(role);
-  const hasProblem = item.problem(role) !== undefined;
-  if (typeof stored === "string" && stored === written) {
-    const masked = await maskText(written, mask);
-    // The problem's own text may have a position, which tells the length of a masked value.
-    return masked === WITHHELD
-      ? withhold(UNDECODED)
-      : { ...toTextPart(masked), ...(hasProblem && { problem: UNREAD }) };
-  }
-  // An item has the format of its value only. A binary key is known by its shape.
-  const isNameless =
-    role === "value"
-      ? lacksNames(item.format ?? "", stored)
-      : written === undefined && (isNumbered(stored) || Array.isArray(stored));
-  const value = hasProblem || isNameless ? WITHHELD : await maskValue(stored, mask);
-  if (value === WITHHELD) return withhold(UNDECODED);
-  if (written === undefined)
-    return { bytes: bytes.length ? encodeUtf8(decodedLine(value, MAX_EXCERPT_LENGTH)) : bytes, value };
-  // Text keeps its layout unless something in it is masked.
-  const line = decodedLine(value);
-  const isSame = !line.includes('"$omitted"') && line === decodedLine(stored);
-  return { ...toTextPart(isSame ? written : line), value };
 }

@@ -17,20 +17,37 @@ const MAX_READINGS = 200;
 /** A control character other than white space and the escape of a log's colors. */
 const CONTROL = new RegExp(`[^\\P{Cc}\\s${String.fromCharCode(0x1b)}]`, "u");
 
+/** A UUID, a time, or a few ordinary words and short numbers. Most strings of a record are one of them. */
+const PLAIN =
+  /^(?:[\w .-]{0,10}|[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|\d{4}-\d\d-\d\d[T ][\d:.+Z-]{5,24}|(?:[A-Z]?[a-z]{1,10}(?: |$)){1,12}\d{0,8})$/;
+/** What makes a secret of the word after it. */
+const INTRODUCTION = /--|bearer|basic|masterauth/i;
+
 /** One pass of `maskText`. */
 export function replaceInText(text: string, mask: Mask, inspection: Inspection): string {
-  if (mask.hidesAll) return MASKED;
-  if (/^[\w .-]{0,10}$/.test(text) && !text.includes("--")) return text;
+  if (mask.hidesAll) return inspection.hidden.hide(text);
+  if (PLAIN.test(text) && !INTRODUCTION.test(text)) return text;
   // Binary formats such as Protobuf are often valid UTF-8.
   if (CONTROL.test(text)) return isQueueBinding(text, mask) ? text : WITHHELD;
   try {
     const spans = findSpans(text, mask.withoutPaths(), inspection, new Set());
-    return spans ? replaceSpans(text, spans) : WITHHELD;
+    if (!spans) return WITHHELD;
+    const named = spans.map((span) => withPseudonym(text, span, mask, inspection));
+    return replaceSpans(text, named);
   } catch (error) {
     // A regular expression runs out of stack on millions of repetitions.
     if (error instanceof RangeError) return WITHHELD;
     throw error;
   }
+}
+
+function withPseudonym(text: string, span: Span, mask: Mask, { hidden }: Inspection): Span {
+  if (!span.replacement.includes(MASKED)) return span;
+  const written = text.slice(span.start, span.end).trim();
+  const value = /^(\\*["'`])(.*)\1$/s.exec(written)?.[2] ?? written;
+  // A value without quotes takes the rest of its line, but is repeated without that.
+  if (value === written && !span.isExact) hidden.note(/^[^\s,;&]*/.exec(value)?.[0] ?? "");
+  return { ...span, replacement: span.replacement.replace(MASKED, hidden.hide(value, !mask.hides("exp"))) };
 }
 
 /**

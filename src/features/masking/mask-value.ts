@@ -1,12 +1,15 @@
 import { encodeUtf8, isReadable, utf8 } from "../../core/bytes";
 import { getOrCreate } from "../../core/collections/group-by";
 import type { Decoding } from "../../core/contract/decoding";
+import { findSecretForms, isRandomId } from "../../core/secrets/secret-forms";
+import { mayNameLogin } from "../../core/secrets/secret-names";
 import { text } from "../../core/text";
 import { DECODED_MEMBER, Decimal, type Decoded, Tagged } from "../../core/values/decoded";
 import { decodedLine } from "../../core/values/decoded-json";
 import { hasMaskedStatement, PARAMETERS_MEMBER } from "./bound-parameters";
+import { HiddenValues } from "./hidden-values";
 import { Inspection } from "./inspection";
-import { MASKED, type Mask, WITHHELD } from "./mask";
+import { type Mask, WITHHELD } from "./mask";
 import { replaceInText } from "./mask-text";
 import { lacksNames } from "./nameless";
 import { BYTE_LIST, isByte, MIN_RUN_BYTES } from "./notations";
@@ -18,22 +21,40 @@ const MAX_DEPTH = 200;
 /** Max members of a map that name a masked field. Each is compared with all members. */
 const MAX_PAIRS = 100;
 
-/** A copy of a value without its masked fields. Binary data is withheld, since it may hold any field. */
-export const maskValue = (value: Decoded, mask: Mask): Promise<Decoded> =>
-  new Inspection(isAffected).run((inspection) => new ValueMasker(inspection).mask(value, mask, 0));
+/**
+ * A value with pseudonyms for its secrets and masked fields; the same object if it has none.
+ * Binary data is withheld, since it may hold any field.
+ * @param hidden Takes what is hidden, if the value is one part of an item. The caller then hides that in all parts.
+ */
+export async function maskValue(value: Decoded, mask: Mask, hidden?: HiddenValues): Promise<Decoded> {
+  const own = hidden ?? new HiddenValues(mask.item.secrets);
+  if (mask.item.isPartFile && typeof value === "string" && resemblesRows(value)) return WITHHELD;
+  const masked = await new Inspection(isAffected, own).run((inspection) => {
+    const masker = new ValueMasker(inspection);
+    const copy = masker.mask(value, mask.shared, 0);
+    return masker.hasHidden || masker.hasRenamed ? copy : value;
+  });
+  return hidden ? masked : own.hideIn(masked);
+}
 
 /**
  * Masks the fields in a text: JSON (also escaped, cut, or inside a log line), `name=value`, `name: value` and XML.
  * Returns `WITHHELD` if the text names a masked field whose value cannot be located, as in the header of CSV.
  */
-export const maskText = (content: string, mask: Mask): Promise<string> =>
-  new Inspection(isAffected).run((inspection) => replaceInText(content, mask, inspection));
+export const maskText = (content: string, mask: Mask): Promise<string> => maskValue(content, mask) as Promise<string>;
+
+/** Whether a text begins like delimited cells, and not like JSON. */
+const resemblesRows = (content: string): boolean => /^(?![{[])[^\n]*[,;|\t]/.test(content);
 
 function isAffected(value: Decoded, mask: Mask, inspection: Inspection): boolean {
   const masker = new ValueMasker(inspection);
   masker.mask(value, mask, 0);
   return masker.hasHidden;
 }
+
+/** The pseudonym of a stored value that is masked as a whole. */
+export const hideWhole = (bytes: Uint8Array, mask: Mask, hidden: HiddenValues): string =>
+  hidden.hide(bytes, mask.reason === "secret");
 
 export const UNDECODED = text(
   "A value is withheld: it may contain a masked field that cannot be located. If it is binary, the user can add a decoding rule for it.",
@@ -46,14 +67,14 @@ export const PARTLY_WITHHELD = text("Some parts are withheld: they may contain a
 export const hasWithheldPart = (masked: Decoded): boolean => /\[withheld\]|"\$omitted"/.test(decodedLine(masked));
 
 /** Masks a decoded value. One whose field names are unknown is withheld, with `UNDECODED` as its only problem. */
-export async function maskDecoding(decoding: Decoding, mask: Mask): Promise<Decoding> {
+export async function maskDecoding(decoding: Decoding, mask: Mask, hidden: HiddenValues): Promise<Decoding> {
   const { format, chosen, rule, schema, problems = [] } = decoding;
-  if (mask.hidesAll) return { format: [], chosen: "content", value: MASKED };
+  if (mask.hidesAll) return { format: [], chosen: "content", value: await maskValue(decoding.value, mask, hidden) };
   // Text that only fails to be JSON can still be masked.
   const isText = typeof decoding.value === "string" && format.at(-1) === "text";
   const label = format.join(" > ") + (chosen === "guess" ? " (a guess)" : "");
   const isUnknown = lacksNames(label, decoding.value) || (problems.length > 0 && !isText);
-  const value = isUnknown ? WITHHELD : await maskValue(decoding.value, mask);
+  const value = isUnknown ? WITHHELD : await maskValue(decoding.value, mask, hidden);
   if (value === WITHHELD)
     return { format: [], chosen: "content", value, problems: [{ format: "bytes", why: UNDECODED }] };
   // A problem's own text may have a position, which tells the length of a masked value.
@@ -61,9 +82,6 @@ export async function maskDecoding(decoding: Decoding, mask: Mask): Promise<Deco
   const rest = problems.length > 0 && { problems: problems.map((problem) => ({ format: problem.format, why })) };
   return { format, chosen, rule, schema, value, ...rest };
 }
-
-/** Removes the number by which a document tells apart members that look the same, since it compares their bytes. */
-const withoutVariant = (format: string): string => format.replace(/ \(variant \d+\)/, "");
 
 /** The text of a field's name, which may be bytes, a symbol or a serialized string. */
 export function readName(name: Decoded | undefined, wrappers = 3): string {
@@ -86,16 +104,21 @@ class ValueMasker {
   private readonly copies = new Map<Mask, Map<Decoded, Decoded>>();
   /** true: something was masked, withheld or left undecoded */
   hasHidden = false;
+  /** true: a format has lost its variant */
+  hasRenamed = false;
 
   constructor(private readonly inspection: Inspection) {}
 
   mask(value: Decoded, mask: Mask, depth: number): Decoded {
-    if (mask.hidesAll) return this.hide(MASKED);
+    if (mask.hidesAll) return this.replace(value);
+    if (isCardSized(value)) return findSecretForms(`${value}`).length ? this.replace(value) : value;
     if (value === null || value instanceof Decimal || (typeof value !== "object" && typeof value !== "string"))
       return value;
+    if (typeof value === "string" && value.length < MIN_SHARED_LENGTH && depth < MAX_DEPTH)
+      return this.maskString(value, mask);
     const copies = getOrCreate(this.copies, mask, () => new Map<Decoded, Decoded>());
     const known = copies.get(value);
-    if (known !== undefined) return known;
+    if (known !== undefined) return known === CYCLE ? this.hide(known) : known;
     if (depth >= MAX_DEPTH) return this.hide(new Tagged("omitted", "too deep"));
     copies.set(value, CYCLE);
     const copy =
@@ -111,6 +134,33 @@ class ValueMasker {
   private hide<T extends Decoded>(replacement: T): T {
     this.hasHidden = true;
     return replacement;
+  }
+
+  private replace(value: Decoded, outer?: Mask): string {
+    return this.hide(this.inspection.hidden.hide(value, outer !== undefined && !outer.hides("exp")));
+  }
+
+  /** Masks the value of a field that is named like a secret. A cookie or token keeps its expiry time and attributes. */
+  private maskSecret(value: Decoded, outer: Mask, depth: number): Decoded {
+    const names = value instanceof Map ? [...value.keys()].map((key) => readName(key)) : [];
+    if (!(value instanceof Map) || !names.some((name) => ATTRIBUTE.test(name))) return this.replace(value, outer);
+    const copy = new Map<Decoded, Decoded>();
+    for (const [key, member] of value) {
+      const name = readName(key);
+      const isShown = ATTRIBUTE.test(name) && !outer.withoutPaths().enterListed(name).hidesAll;
+      copy.set(
+        /^\D{1,30}$/.test(name) ? this.mask(key, outer, depth) : this.replace(key),
+        isShown ? this.mask(member, outer, depth + 1) : this.replace(member, outer),
+      );
+    }
+    return this.hide(copy);
+  }
+
+  /** Removes the number by which a document tells apart members that look the same, since it compares their bytes. */
+  private withoutVariant(format: string): string {
+    const plain = format.replace(/ \(variant \d+\)/, "");
+    this.hasRenamed ||= plain !== format;
+    return plain;
   }
 
   private maskString(content: string, mask: Mask): string {
@@ -134,11 +184,13 @@ class ValueMasker {
     if (value instanceof Tagged) {
       if (lacksNames(value.tag, value.value)) return this.hide(WITHHELD);
       this.hasHidden ||= value.tag === "omitted";
-      return new Tagged(withoutVariant(value.tag), this.mask(value.value, mask.enter(value.tag), depth));
+      return new Tagged(this.withoutVariant(value.tag), this.mask(value.value, mask.enter(value.tag), depth));
     }
     if (value instanceof Map) return this.maskMap(value, mask, depth);
     const list = value as readonly Decoded[];
     if (this.hidesBytes(list, mask) || hasMaskedReference(list, mask)) return this.hide(WITHHELD);
+    const columns = listMaskedHeader(list, mask);
+    if (columns) return list.map((row, at) => this.mask(at ? this.hideCells(row, columns) : row, mask, depth));
     // In `["password", "x"]`, and in a flat list of names and values, an item is named by the one before it.
     let next = mask;
     return list.map((item, at) => {
@@ -149,12 +201,16 @@ class ValueMasker {
     });
   }
 
+  private hideCells(row: Decoded, columns: readonly Mask[]): Decoded {
+    return (row as readonly Decoded[]).map((cell, at) => (columns[at]?.hidesAll ? this.replace(cell) : cell));
+  }
+
   private maskMap(map: ReadonlyMap<Decoded, Decoded>, mask: Mask, depth: number): Decoded {
     // A generated document has a decoded member as `{ "$msgpack": … }`, and a truncated one as `{ "clipped": … }`.
     const [[first, content = null] = []] = map;
     if (map.size === 1 && typeof first === "string" && first.startsWith("$")) {
       if (lacksNames(first.slice(1), content)) return this.hide(WITHHELD);
-      return new Map([[withoutVariant(first), this.mask(content, mask.enter(first), depth)]]);
+      return new Map([[this.withoutVariant(first), this.mask(content, mask.enter(first), depth)]]);
     }
     const isBytes = map.size === 1 && first === "base64" && typeof content === "string";
     if (isBytes && isQueueBinding(utf8(Buffer.from(content, "base64")), mask)) return map;
@@ -181,10 +237,32 @@ class ValueMasker {
           (name === "data" && isGridFsChunk(map)) ||
           (name === "data" && map.get("type") === "Buffer" && this.hidesBytes(value, inner, "Buffer")) ||
           (typeof value === "string" && MESSAGE_MEMBER.test(name) && quoted.some((one) => value.includes(one))));
-      copy.set(this.mask(key, mask, depth), isWithheld ? this.hide(WITHHELD) : this.mask(value, inner, depth));
+      const isSecret =
+        inner.reason === "secret" || (typeof value === "string" && mayNameLogin(name) && isRandomId(value));
+      const masked = isWithheld ? this.hide(WITHHELD) : isSecret ? this.maskSecret(value, mask, depth) : undefined;
+      copy.set(this.mask(key, mask, depth), masked ?? this.mask(value, inner, depth));
     }
     return copy;
   }
+}
+
+/** Min characters of a string whose copy is kept for its other occurrences. */
+const MIN_SHARED_LENGTH = 64;
+
+/** The members of a cookie or token that only describe it. */
+const ATTRIBUTE =
+  /^_?(?:exp|iat|nbf|ttl|expir(?:es|y|ed|ation)(?:_?(?:at|in|on|time|date))?|(?:created|issued)_?at|(?:original)?_?max[_-]?age|same_?site|secure|http_?only|path|domain|scopes?|token_?type)$/i;
+
+const isCardSized = (value: Decoded): value is number | bigint =>
+  (typeof value === "number" || typeof value === "bigint") && value >= 3e13 && value < 7e15;
+
+/** The mask of each column, if a list is rows below a header with a masked name: `[["user","password"],["ada","x"]]`. */
+function listMaskedHeader(list: readonly Decoded[], mask: Mask): readonly Mask[] | undefined {
+  const [header] = list;
+  if (list.length < 2 || !Array.isArray(header) || !header.every((name) => typeof name === "string")) return undefined;
+  const columns = header.map((name) => enterValue(mask, name));
+  const isTable = list.every((row) => Array.isArray(row) && row.length === header.length);
+  return isTable && columns.some(({ hidesAll }) => hidesAll) ? columns : undefined;
 }
 
 const isMaskedStatement = (value: Decoded | undefined, mask: Mask): boolean =>

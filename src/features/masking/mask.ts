@@ -1,9 +1,8 @@
-import { BoundedMap } from "../../core/collections/bounded-map";
 import { getOrCreate } from "../../core/collections/group-by";
 import type { Decoding } from "../../core/contract/decoding";
-import { isSecretName } from "../../core/secrets/secret-names";
+import { isSecretField, isSecretName, SECRET_STEM } from "../../core/secrets/secret-names";
 
-/** Stands for the value of a masked field. */
+/** Stands for a masked value where it has no pseudonym. */
 export const MASKED = "[masked]";
 /** Stands for a value in which masked fields cannot be told from others. */
 export const WITHHELD = "[withheld]";
@@ -63,29 +62,68 @@ interface MaskFamily {
   readonly levels: Map<string, Mask>;
   readonly exceptions: readonly Pattern[];
   readonly decode: DecodeEmbedded;
+  /** occurs in the letters of each name that is a secret's or a part of a pattern */
+  readonly stems: RegExp;
+}
+
+const toLetters = (name: string): string => name.toLowerCase().replace(/\P{L}+/gu, "");
+
+/** What the address of an item says about its value, besides the names in it. */
+export interface ItemFacts {
+  /** the secrets in the address, which the value may repeat */
+  readonly secrets?: readonly string[];
+  /** true: it is one part of a job's output, whose header may be in another part */
+  readonly isPartFile?: boolean;
 }
 
 /** Compiles a profile's `agents`. Secrets are masked in addition. */
-export const compileMask = (
+export function compileMask(
   { mask, except = [] }: { readonly mask: readonly string[]; readonly except?: readonly string[] },
   decode: DecodeEmbedded,
-): Mask =>
-  new Mask(
-    mask.map(parsePattern).filter((pattern) => pattern.length),
-    { levels: new Map(), exceptions: except.map(parseException), decode },
-  );
+): Mask {
+  const patterns = mask.map(parsePattern).filter((pattern) => pattern.length);
+  const longest = patterns
+    .flat()
+    .map((pieces) => pieces.map(toLetters).sort((one, other) => other.length - one.length)[0]);
+  const stems = new RegExp([SECRET_STEM, ...longest].join("|"), "u");
+  return new Mask(patterns, { levels: new Map(), exceptions: except.map(parseException), decode, stems });
+}
 
 /** Tells which fields are masked, at one level of a value. `maskValue` and `maskText` apply it. */
 export class Mask {
-  private readonly inner = new BoundedMap<string, Mask>(MAX_CACHED_NAMES);
+  /** It is emptied when it is full, since keeping an order of use would take longer than the look-up. */
+  private readonly inner = new Map<string, Mask>();
+  private textMask: Mask | undefined;
+  /** Only the mask of a whole item has them. */
+  readonly item: ItemFacts = {};
+  /** The mask without `item`. */
+  readonly shared: Mask = this;
 
   constructor(
     /** what is left of each pattern at this level */
     private readonly patterns: readonly Pattern[],
     private readonly family: MaskFamily,
-    /** true: everything at this level is masked */
-    readonly hidesAll = false,
+    /** why everything at this level is masked, if it is */
+    readonly reason?: "secret" | "listed",
   ) {}
+
+  get hidesAll(): boolean {
+    return this.reason !== undefined;
+  }
+
+  forItem(item: ItemFacts): Mask {
+    return Object.assign(Object.create(this.shared), { item });
+  }
+
+  /** Whether a name certainly changes no mask. It takes far less time than `enter`, for names that occur only once. */
+  ignores(name: string): boolean {
+    return !this.family.stems.test(toLetters(name));
+  }
+
+  /** Like `enter`, for the name of a lock or counter, whose value is no secret even if it is about one. */
+  enterListed(name: string): Mask {
+    return this.hidesAll ? this : this.computeInner(name, false);
+  }
 
   /** The mask for the value of a field. The name may be a path, or the name of a key or znode. */
   enter(name: string): Mask {
@@ -93,6 +131,7 @@ export class Mask {
     const known = this.inner.get(name);
     if (known) return known;
     const mask = this.computeInner(name);
+    if (this.inner.size >= MAX_CACHED_NAMES) this.inner.clear();
     if (name.length <= MAX_CACHED_LENGTH) this.inner.set(name, mask);
     return mask;
   }
@@ -104,9 +143,10 @@ export class Mask {
 
   /** The mask for text, in which the levels are unknown: the last name of each pattern is enough. */
   withoutPaths(): Mask {
-    return this.patterns.every(({ length }) => length === 1)
-      ? this
+    this.textMask ??= this.patterns.every(({ length }) => length === 1)
+      ? this.shared
       : this.level(this.patterns.map((pattern) => pattern.slice(-1)));
+    return this.textMask;
   }
 
   decode(bytes: Uint8Array): Promise<Decoding> {
@@ -123,13 +163,14 @@ export class Mask {
     return rest;
   }
 
-  private computeInner(name: string): Mask {
+  private computeInner(name: string, hidesSecrets = true): Mask {
+    if (this.ignores(name)) return this.shared;
     const levels = name.split(LEVELS).filter((level, at) => level !== "" || at === 0);
     const parts = this.withoutExceptions(levels);
     const names = parts.map(normalize);
     // A name with dots may also be one name: `api.key`, `card.number`.
     const joined = parts.slice(1).map((part, at) => `${parts[at]} ${part}`);
-    const isSecret = parts.some(isSecretName) || joined.some((pair) => / keys?$/i.test(pair) && isSecretName(pair));
+    const isSecret = parts.some(isSecretField) || joined.some((pair) => / keys?$/i.test(pair) && isSecretName(pair));
     const left = this.patterns.map((pattern) =>
       names.reduce((rest, own, at) => {
         // An exempt name still leads to the masked fields below it.
@@ -145,9 +186,10 @@ export class Mask {
         .split("*");
       return [...names, ...joined.map(normalize)].some((one) => matchesName(pieces, one));
     });
-    if (isSecret || isFlattened || left.some(({ length }) => length === 0))
-      return getOrCreate(this.family.levels, "", () => new Mask([], this.family, true));
-    return left.every((rest, at) => rest === this.patterns[at]) ? this : this.level(left);
+    const isListed = isFlattened || left.some(({ length }) => length === 0);
+    const reason = isListed ? "listed" : isSecret && hidesSecrets ? "secret" : undefined;
+    if (reason) return getOrCreate(this.family.levels, reason, () => new Mask([], this.family, reason));
+    return left.every((rest, at) => rest === this.patterns[at]) ? this.shared : this.level(left);
   }
 
   private level(patterns: readonly Pattern[]): Mask {

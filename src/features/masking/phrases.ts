@@ -1,4 +1,5 @@
 // Secrets that are known by their shape, and values that error messages quote.
+import { findSecretForms } from "../../core/secrets/secret-forms";
 import { PRIVATE_KEY_START } from "../../core/secrets/secret-names";
 import type { Mask } from "./mask";
 import { listMatches, maskSpan, type Span, withholdSpan } from "./spans";
@@ -14,13 +15,24 @@ export const LOGIN_PHRASES: readonly RegExp[] = [
   /\bjdbc:oracle:\w{1,9}:\w{1,100}\/(?<value>\S{1,500})@/dg,
 ];
 
+/** An e-mail address, also as a URL encodes it. It begins at the start of a word, so a long name takes linear time. */
+export const EMAIL =
+  /(?<![\p{L}\p{N}._%+'-])(?<value>[\p{L}\p{N}._%+'-]+(?:@|%40)[\p{L}\p{N}-]+(?:\.[\p{L}\p{N}-]+)+)/dgu;
+
+/** The secrets that their form gives away in any text or name. A profile that masks `email` adds all addresses. */
+export function findForms(text: string, mask: Mask): readonly Span[] {
+  const spans = findSecretForms(text).map((range) => maskSpan(...range));
+  if (!text.includes("@") && !text.includes("%40")) return spans;
+  for (const phrase of mask.hides("email") ? [...LOGIN_PHRASES, EMAIL] : LOGIN_PHRASES)
+    for (const { indices } of listMatches(text, phrase))
+      if (indices?.groups?.value) spans.push(maskSpan(...indices.groups.value));
+  return spans;
+}
+
 /** The group `value` is masked: always, or if the group `names` has a masked name. `unnamed` is withheld. */
 const PHRASES: readonly RegExp[] = [
-  ...LOGIN_PHRASES,
   /\bcurl .{0,500}?(?<= )(?:-u|--user) ["']?[^\s:]{0,200}:(?<value>\S+)/dg,
-  // A private key in PEM, and a JSON Web Token
   new RegExp(`(?<value>${PRIVATE_KEY_START}[\\s\\S]*)`, "dg"),
-  /(?<![\w-])(?<value>eyJ[\w-]{8}[\w-]*\.[\w-]+\.[\w-]*)/dg,
   // The schemes of HTTP ignore case, but "bearer securities" are words.
   /\b(?:Bearer|(?:bearer|BEARER)(?! +(?:[A-Z]?[a-z]{1,15}|[A-Z]{1,15})\.?(?![\w.~+/=|:%-]))) *[ +](?<value>[\w.~+/=|:%-]{8}[\w.~+/=|:%-]*)/dg,
   // PostgreSQL, also with several columns or an expression, and in other languages
@@ -54,7 +66,7 @@ const OPTION = /(?<![\w-])(--[\w-]{1,60}) +(?!--)(?=\S)/g;
 const BASIC_LOGIN = /\b(basic +)([a-z\d+/]{8,2000}={0,2})/gi;
 
 export function findPhrases(text: string, mask: Mask): readonly Span[] {
-  const spans: Span[] = [];
+  const spans = [...findForms(text, mask)];
   for (const phrase of PHRASES)
     for (const { groups, indices } of listMatches(text, phrase)) {
       const { value, unnamed } = indices?.groups ?? {};

@@ -9,7 +9,7 @@ import type { Table } from "../../decoders/table";
 import type { Counter } from "../../features/count/counter";
 import type { Mask } from "../../features/masking/mask";
 import { MaskedSearch } from "../../features/masking/mask-search";
-import { countRows, OUT_OF_TIME } from "../../tables/count/count-rows";
+import { countRows } from "../../tables/count/count-rows";
 import { textFilter } from "../../tables/row-filter";
 import { maskAt } from "../masking/mask-at";
 import type { Observer } from "../observer";
@@ -28,6 +28,8 @@ export interface CountedPlace {
   readonly origin?: ReadSource;
   /** of a table: the fields of the query that no row has */
   readonly hint?: Text;
+  /** Counts on after the time has run out. Its coverage includes this one. */
+  resume?(endsAt: number, signal: AbortSignal): Promise<CountedPlace>;
 }
 
 /** Counts everything at an address: the rows of a data file or directory, and otherwise the items that a search reads. */
@@ -78,7 +80,7 @@ async function countItems(
   const filter = (await masked?.wrap(counter.filter)) ?? counter.filter;
   // A source keeps its progress by the sink, and two connections may have topics of the same name.
   const sink: SearchSink = masked
-    ? { readsContents, prepare: async (item) => counter.prepare(await masked.maskItem(item)) }
+    ? masked.wrapSink(counter, observer.disclosure(address)?.keyDepth === undefined)
     : {
         readsContents,
         paths,
@@ -87,21 +89,24 @@ async function countItems(
         prepare: (item) => counter.prepare(item),
         addProjected: counter.addProjected,
       };
-  const { query, allowTrace, screen, endsAt } = request;
+  const { query, allowTrace, screen } = request;
   const search = { ...query.source, allowTrace, screen, filter, sink, order: "oldest", limit: 1 } as const;
   let paused: SearchStep | undefined;
   let origin: ReadSource | undefined;
-  for (let cursor: string | undefined; ;) {
-    const step = await observer.searchStep(address, { ...search, cursor }, signal);
-    request.onProgress?.(step.progress);
-    if (step.origin?.isReplica) origin = step.origin;
-    const isStuck = step.state === "paused" && paused !== undefined && step.coverage.read === paused.coverage.read;
-    if (step.cursor === undefined || isStuck) return { coverage: step.coverage, origin };
-    if (performance.now() >= endsAt) {
+  let cursor: string | undefined;
+  const resume = async (endsAt: number, inner: AbortSignal): Promise<CountedPlace> => {
+    for (;;) {
+      const step = await observer.searchStep(address, { ...search, cursor }, inner);
+      request.onProgress?.(step.progress);
+      if (step.origin?.isReplica) origin = step.origin;
+      const isStuck = step.state === "paused" && paused !== undefined && step.coverage.read === paused.coverage.read;
+      if (step.cursor === undefined || isStuck) return { coverage: step.coverage, origin };
+      if (step.state === "paused") paused = step;
+      cursor = step.cursor;
+      if (performance.now() < endsAt) continue;
       const gaps = step.coverage.gaps.filter(({ state }) => state !== "scanning");
-      return { coverage: { ...step.coverage, gaps: [OUT_OF_TIME, ...gaps] }, origin };
+      return { coverage: { ...step.coverage, gaps }, origin, resume };
     }
-    if (step.state === "paused") paused = step;
-    cursor = step.cursor;
-  }
+  };
+  return resume(request.endsAt, signal);
 }

@@ -1,6 +1,7 @@
 import type { Job } from "../../core/contract/job-queues";
-import { MASKED, type Mask } from "../../features/masking/mask";
-import { maskText, maskValue } from "../../features/masking/mask-value";
+import { HiddenValues } from "../../features/masking/hidden-values";
+import type { Mask } from "../../features/masking/mask";
+import { maskValue } from "../../features/masking/mask-value";
 
 const ERROR_FIELDS = [
   "error",
@@ -33,18 +34,17 @@ export async function maskJob(job: Job, keyMask: Mask): Promise<Job> {
   // The levels above a part are unknown here, so the last name of a path is enough.
   const mask = keyMask.withoutPaths();
   const hides = (part: keyof typeof STORED_AS) => STORED_AS[part].some((name) => mask.hides(name));
-  const maskPart = async (part: Exclude<keyof typeof STORED_AS, "arguments">) => {
+  const hidden = new HiddenValues(keyMask.item.secrets);
+  const maskPart = (part: keyof typeof STORED_AS) => {
     const value = job[part];
-    return value && (hides(part) ? MASKED : maskText(value, mask));
+    if (value === undefined || value === "") return value;
+    return hides(part) ? hidden.hide(value) : maskValue(value, mask, hidden);
   };
-  const values =
-    job.arguments === undefined ? undefined : hides("arguments") ? MASKED : await maskValue(job.arguments, mask);
-  return {
-    ...job,
-    id: (await maskPart("id")) ?? "",
-    task: await maskPart("task"),
-    arguments: values,
-    error: await maskPart("error"),
-    traceback: await maskPart("traceback"),
-  };
+  const values = await maskPart("arguments");
+  const texts = [await maskPart("id"), await maskPart("task"), await maskPart("error"), await maskPart("traceback")];
+  // An error often quotes an argument.
+  const [id = "", task, error, traceback] = texts.map((one) =>
+    typeof one === "string" ? hidden.hideInText(one) : undefined,
+  );
+  return { ...job, id, task, arguments: values === undefined ? undefined : hidden.hideIn(values), error, traceback };
 }

@@ -1,18 +1,43 @@
+import { getOrCreate } from "../../core/collections/group-by";
+import { NAMELESS_COLUMNS } from "../../core/contract/disclosure";
+import { Failure } from "../../core/failure";
 import { text } from "../../core/text";
 import type { Decoded } from "../../core/values/decoded";
 import { DecodeError } from "../../decoders/budget";
+import type { Vector } from "../../decoders/column-scan";
 import type { Table } from "../../decoders/table";
 import { isFreeText, lacksHeader, listMaskedColumns } from "../../decoders/tables/masked-columns";
-import { MASKED, type Mask, WITHHELD } from "../../features/masking/mask";
+import { HiddenValues } from "../../features/masking/hidden-values";
+import { type Mask, WITHHELD } from "../../features/masking/mask";
 import { maskValue } from "../../features/masking/mask-value";
+import { VisibleField } from "../../features/masking/visible-fields";
+import { parseField } from "../../features/search/fields";
+
+const NAME_COLUMNS = text(
+  "If another file of its directory has the header, read the directory. If its first line is one, the user can add the decoding rule csv(header=1).",
+);
+
+const MIXED_HEADERS = text("These files have different headers, so a file without one could show a masked column.");
+
+/** The files of a directory that have no header get that of the first file, even beside one that names a masked column. */
+function hasOtherMaskedHeader({ format, columns, textOptions }: Table, mask: Mask): boolean {
+  const first = format.includes("csv") && !mask.hidesAll ? textOptions?.detected?.firstRecord?.cells : undefined;
+  return first !== undefined && columns.slice(first.length).some(({ name }) => mask.hides(name));
+}
 
 /**
- * A table with masked cells. It has no scan and no statistics, so every reader goes through its rows. Throws a
- * `DecodeError` for text that can only be masked as a whole.
+ * A table with masked cells. It has no statistics, and its scan ends at a cell that is not known to be visible. The reader
+ * then goes through a page of masked rows. Throws a `DecodeError` for text that can only be masked as a whole.
  */
 export function maskTable(table: Table, mask: Mask): Table {
   if (isFreeText(table)) throw new DecodeError(text("Text without columns can only be masked as a whole."));
-  const isSplitText = lacksHeader(table);
+  /** The columns that a scan has asked for; undefined for a masked one. */
+  const scanned = new Map<number, VisibleField | undefined>();
+  const findField = (column: number) =>
+    getOrCreate(scanned, column, () => {
+      const name = table.columns[column]?.name ?? "";
+      return mask.hides(name) ? undefined : new VisibleField(parseField(`value.${name}`));
+    });
   return {
     format: table.format,
     schema: table.schema,
@@ -26,33 +51,46 @@ export function maskTable(table: Table, mask: Mask): Table {
         masked[at] ? { name, type: "masked" } : { name, type, numeric },
       );
     },
+    async *scan(request, signal) {
+      const fields = request.columns.map(findField);
+      const hasPaths = [...(request.paths?.values() ?? [])].flat().some(Boolean);
+      if (request.text !== undefined || hasPaths || fields.includes(undefined) || lacksHeader(table)) return;
+      for await (const { count, vectors, gaps, isIntact, isRuledOut } of table.scan?.(request, signal) ?? []) {
+        if (hasOtherMaskedHeader(table, mask) || !vectors.every((one, at) => isVisible(one, fields[at]))) return;
+        yield { count, vectors, gaps, isIntact, isRuledOut };
+      }
+    },
     async rows(first, limit, signal, wanted) {
+      if (lacksHeader(table)) throw new Failure({ code: "forbidden", what: NAMELESS_COLUMNS, fix: NAME_COLUMNS });
       // A pair such as the columns `name` and `value` is masked only in a whole row.
       const page = await table.rows(first, limit, signal);
       const names = table.columns.map(({ name }) => name);
-      const masked = listMaskedColumns(table, mask);
+      if (hasOtherMaskedHeader(table, mask))
+        throw new Failure({ code: "forbidden", what: MIXED_HEADERS, fix: text("Use a narrower address.") });
       const rows: (Decoded | undefined)[][] = [];
       for (const row of page.rows) {
         signal.throwIfAborted();
-        const named = await maskValue(new Map(names.map((name, at) => [name, row[at] ?? null])), mask);
+        const hidden = new HiddenValues(mask.item.secrets);
+        const named = await maskValue(new Map(names.map((name, at) => [name, row[at] ?? null])), mask, hidden);
         const cells: (Decoded | undefined)[] = [];
-        let isInValue = false;
         for (const [at, name] of names.entries()) {
           const cell = row[at];
-          if (masked[at] || isInValue) cells.push(MASKED);
-          else if (cell === undefined) cells.push(undefined);
+          const isOwn = named instanceof Map && names.lastIndexOf(name) === at && named.has(name);
+          if (cell === undefined) cells.push(undefined);
           else if (named === WITHHELD) cells.push(WITHHELD);
-          else {
-            const isOwn = named instanceof Map && names.lastIndexOf(name) === at && named.has(name);
-            const copy = isOwn ? named.get(name) : await maskValue(cell, mask.enter(name));
-            // In a log that is read as CSV, a masked value may go on after a comma.
-            isInValue = isSplitText && typeof cell === "string" && copy !== cell;
-            cells.push(copy);
-          }
+          else cells.push(isOwn ? named.get(name) : await maskValue(cell, mask.enter(name), hidden));
         }
-        rows.push(wanted ? wanted.map((at) => cells[at]) : cells);
+        const copy = cells.map((cell) => (cell === undefined ? cell : hidden.hideIn(cell)));
+        for (const [at, field] of scanned) field?.note({ values: [copy[at] ?? null] });
+        rows.push(wanted ? wanted.map((at) => copy[at]) : copy);
       }
       return { ...page, rows };
     },
   };
+}
+
+function isVisible({ values }: Vector, field: VisibleField | undefined): boolean {
+  for (let slot = 0; slot < values.count; slot++)
+    if (!field?.accepts({ values: [values.value(slot) ?? null] })) return false;
+  return true;
 }

@@ -5,6 +5,7 @@ import { listDetails, type Node, type Page, type PageRequest } from "../../core/
 import { type Text, text } from "../../core/text";
 import { WITHHELD } from "../../features/masking/mask";
 import type { Observer } from "../observer";
+import { listVisible } from "./list-visible";
 import { refuse, type Screen } from "./screen";
 import { listStrings, withoutQuotes, withoutStrings } from "./screen-texts";
 
@@ -25,7 +26,7 @@ export async function listScreened(
       text("To filter by contents, search with an expression."),
     );
   const cursor = screen.unsealCursor(address, request.cursor);
-  const { nodes, next, coverage } = await observer.children(address, { ...request, cursor }, signal);
+  const { nodes, next, coverage } = await listVisible(observer, screen, address, { ...request, cursor }, signal);
   await screen.prepare(
     nodes.map((node) => node.address),
     signal,
@@ -41,10 +42,13 @@ export async function listScreened(
 function screenNode(screen: Screen, { moreDetail, ...node }: Node): Node {
   const { address, kind } = node;
   const detail = listDetails({ ...node, moreDetail });
-  if (screen.isPlain(address, kind)) return { ...node, detail: detail.map(withoutQuotes) };
+  // A label may be cut, or lack the level that marks its secret.
+  const hidden = screen.isHidden(address) ? address : screen.hide(address);
+  const label = hidden === address ? node.label : shownPath(hidden.path.filter(Boolean).slice(-1));
+  if (screen.isPlain(address, kind)) return { ...node, label, detail: detail.map(withoutQuotes) };
   return {
     ...node,
-    label: screen.isHidden(address) ? WITHHELD : shownPath(address.path.slice(-1)),
+    label: screen.isHidden(address) ? WITHHELD : shownPath(hidden.path.slice(-1)),
     detail: detail.filter((part) => listStrings(part).length === 0),
   };
 }

@@ -5,7 +5,10 @@ import { type SearchScreen, UNMASKABLE } from "../../core/contract/disclosure";
 import { Failure, orFailure } from "../../core/failure";
 import { type Text, text } from "../../core/text";
 import { MASKED, type Mask } from "../../features/masking/mask";
+import { hideInBytes, toMarker } from "../../features/masking/mask-name";
 import type { Observer } from "../observer";
+import { confine, isForeign } from "./databases";
+import { hideInAddress } from "./hidden-names";
 import { withoutQuotes } from "./screen-texts";
 import { seal, unseal } from "./seal";
 
@@ -21,11 +24,46 @@ export class Screen implements SearchScreen {
 
   constructor(
     private readonly observer: Observer,
-    private readonly mask: Mask,
+    readonly mask: Mask,
   ) {}
 
   isUnmaskable(address: Address): boolean {
-    return this.observer.disclosure(address)?.isUnmaskable?.(address) ?? false;
+    return this.isForeign(address) || (this.observer.disclosure(address)?.isUnmaskable?.(address) ?? false);
+  }
+
+  /** Whether an address is in a database that agents may not read. */
+  isForeign(address: Address): boolean {
+    return isForeign(this.observer, address);
+  }
+
+  /** The parts of some places that agents may read. */
+  confine(places: readonly Address[]): readonly Address[] {
+    return places.flatMap((place) => confine(this.observer, place));
+  }
+
+  isKeyPrefix(address: Address): boolean {
+    const connection = address.path.at(-1) === "" ? this.observer.connection(address) : undefined;
+    return connection !== undefined && this.observer.codeNames(connection)?.levels === "keys";
+  }
+
+  maskKey(name: Uint8Array): Uint8Array {
+    return hideInBytes(name, this.mask, toMarker);
+  }
+
+  /**
+   * Creates a test for the keys that begin with a prefix in their visible part. Undefined unless the address is a
+   * prefix that ends within a level.
+   */
+  compilePrefixTest(address: Address): ((name: Uint8Array) => boolean) | undefined {
+    const last = this.isKeyPrefix(address) ? address.path.at(-2) : undefined;
+    if (last === undefined || last.endsWith(":")) return undefined;
+    const prefix = Buffer.from(this.maskKey(segmentBytes(last)));
+    // A prefix that reaches into the marker would select by the secret's own first letters.
+    const isMarked = prefix.includes("[") && !prefix.includes(MASKED);
+    return (name) => {
+      const visible = Buffer.from(this.maskKey(name));
+      return visible.subarray(0, prefix.length).equals(prefix) && !(isMarked && visible.includes(MASKED));
+    };
   }
 
   /** Whether the label and detail of a row have no stored value. */
@@ -52,6 +90,10 @@ export class Screen implements SearchScreen {
 
   /** The address as an agent may see it; the same object if nothing is hidden. */
   hide(address: Address): Address {
+    return hideInAddress(this.seal(address), this.mask);
+  }
+
+  private seal(address: Address): Address {
     const table = this.findTable(address);
     const key = table ? address.path.slice(table.path.length) : [];
     if (!table || !key.length) return address;
@@ -60,8 +102,9 @@ export class Screen implements SearchScreen {
     return { ...table, path: [...table.path, ...key.map((name) => SEALED + seal(scope, name))] };
   }
 
+  /** Whether the key in an address is masked as a whole. */
   isHidden(address: Address): boolean {
-    return this.hide(address) !== address;
+    return this.seal(address) !== address;
   }
 
   /**
@@ -95,10 +138,11 @@ export class Screen implements SearchScreen {
 
   async maskNames(folder: Address, signal: AbortSignal): Promise<((name: Uint8Array) => Uint8Array) | undefined> {
     const table = this.findTable(folder);
-    if (!table) return undefined;
+    const hide = (name: Uint8Array) => hideInBytes(name, this.mask, toMarker, folder.path.at(-1));
+    if (!table) return hide;
     const isPlain = await this.loadKey(table, signal);
     const marker = encodeUtf8(MASKED);
-    return (name) => (isPlain && !isStructured(name) ? name : marker);
+    return (name) => (isPlain && !isStructured(name) ? hide(name) : marker);
   }
 
   /** A cursor may hold the key of the last row, and a forged one would compare a guess with the stored keys. */

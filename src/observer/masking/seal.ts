@@ -35,7 +35,3 @@ export function unseal(scope: string, sealed: string): string | undefined {
     ? padded.subarray(0, -(padded.at(-1) ?? 0)).toString()
     : undefined;
 }
-
-/** A short name that is equal for equal values, and cannot be computed from a guess. */
-export const pseudonym = (value: string): string =>
-  `masked-${computeTag("pseudonym", Buffer.from(value)).toString("hex", 0, 5)}`;

@@ -20,6 +20,8 @@ export interface Call<Link = unknown> extends Scope {
   readonly frontEnd: FrontEnd<Link>;
   /** Renders English, with the advice for the front end's audience. */
   readonly render: RenderText;
+  /** The cursor that the call was given. `count` takes it from here, since only an agent's count has one. */
+  readonly cursor?: string;
   /** The mask of an agent's call. Nothing in the result may depend on a field that it hides. */
   readonly mask?: Mask;
   /** The screen that keeps values out of addresses, cursors and gaps. It is set together with `mask`. */

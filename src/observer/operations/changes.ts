@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import type { ApiChange, ApiChanges, ApiMark, ChangesOptions } from "../../api";
 import { type Address, containsAddress, formatAddress, parseAddress, root } from "../../core/address";
 import { BoundedMap } from "../../core/collections/bounded-map";
@@ -14,6 +15,7 @@ import type { Mark } from "../../features/changes/mark";
 import { listMarkedPlaces } from "../changes/marked-places";
 import { takeMark } from "../changes/take-mark";
 import { cacheDecoders } from "../decoding/cached-decoders";
+import { admitAddress, assertWholeLevels } from "../masking/admit-names";
 import type { Observer } from "../observer";
 import { type Call, listenForLimit } from "./call";
 import { apiCoverage } from "./completeness";
@@ -61,9 +63,10 @@ export async function mark(
   { observer, address, signal, screen, frontEnd, render }: Call,
   { allowTrace }: { readonly allowTrace?: boolean },
 ): Promise<ApiMark> {
+  const places = listMarkedPlaces(observer, address);
   const taken = await takeMark(
     observer,
-    listMarkedPlaces(observer, address),
+    screen?.confine(places) ?? places,
     {
       allowTrace: (place) => decideTrace({ observer, frontEnd, signal }, place, allowTrace),
       onLimit: listenForLimit({ frontEnd, render }),
@@ -111,6 +114,13 @@ export async function changes<Link>(
   const { observer, signal, screen, frontEnd } = call;
   const kept = getKept(observer);
   const taken = findMark(observer, id);
+  // The mark may be a program's, or older than the profile's settings.
+  if (screen && !isDeepStrictEqual(screen.confine(taken.places), taken.places))
+    throw new Failure({
+      code: "forbidden",
+      what: text("Agents stay in the database that the connection's URL names."),
+      fix: text("Take a new mark."),
+    });
   const { number, report, first } =
     cursor === undefined
       ? { number: ++kept.comparisons, report: await compare(call, taken, options), first: 0 }
@@ -177,8 +187,10 @@ async function compare(
 
 /** Resolves the option `within`. A place that was not marked is refused, since "no changes" would be untrue. */
 async function resolveWithin({ screen, signal }: Call, { places }: Mark, within: string): Promise<Address> {
-  const given = parseAddress(within);
-  if (!given) throw new InvalidOption("within must be the cluster:// address of a connection, or of a place in it");
+  const written = parseAddress(within);
+  if (!written) throw new InvalidOption("within must be the cluster:// address of a connection, or of a place in it");
+  const given = screen ? admitAddress(written, screen.mask) : written;
+  if (screen) assertWholeLevels(given, screen.mask);
   if (places.some((one) => containsAddress(one, given) || containsAddress(given, one)))
     return (await screen?.admit(given, signal)) ?? given;
   throw new Failure({

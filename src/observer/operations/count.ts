@@ -1,4 +1,5 @@
 import type { ApiCount } from "../../api";
+import type { Address } from "../../core/address";
 import type { Coverage } from "../../core/contract/coverage";
 import type { ReadSource } from "../../core/contract/read-source";
 import { addCoverage, coverageOf, gap } from "../../core/coverage";
@@ -8,6 +9,7 @@ import { nameOption } from "../../core/wording/advice";
 import { Counter } from "../../features/count/counter";
 import type { Group } from "../../features/count/groups";
 import { type CountedPlace, countPlace } from "../count/count-place";
+import { keepCount, type PartialCount, takeCount } from "../count/paused-counts";
 import { listPlaces } from "../search/profile-places";
 import type { Query } from "../search/query";
 import { checkRangeOfRecord } from "../search/ranges";
@@ -18,6 +20,9 @@ import type { CountInput } from "./query-input";
 import { runQuery } from "./run-query";
 
 const CUT = gap(text("Only the largest groups are listed. For more, raise {0}.", nameOption("limit")));
+const SO_FAR = gap(
+  text("The count stopped at its time limit. The cursor continues it, and its next answer replaces these figures."),
+);
 
 /** Counts the items at an address, or at the default places of a profile, by the values of their fields. */
 export async function count(call: Call, input: CountInput): Promise<ApiCount> {
@@ -52,6 +57,7 @@ export async function count(call: Call, input: CountInput): Promise<ApiCount> {
 
 async function countAnywhere(call: Call, input: CountInput): Promise<ApiCount> {
   const endsAt = performance.now() + (call.frontEnd.maxSearchMs ?? Number.POSITIVE_INFINITY);
+  if (call.mask && call.cursor !== undefined) return takeCount(call.mask, call.cursor)(endsAt, call.signal);
   return input.engine
     ? await (await import("./on-spark")).countOnSpark(call, input)
     : await runQuery<ApiCount>(call, input, { hasRows: true, countMatches: ({ total }) => total }, (query) =>
@@ -59,52 +65,64 @@ async function countAnywhere(call: Call, input: CountInput): Promise<ApiCount> {
       );
 }
 
-async function countQuery(
-  { observer, address, signal, frontEnd, mask, screen, render }: Call,
-  query: Query,
-  { by, measure, minCount, limit, allowTrace }: CountInput,
-  endsAt: number,
-): Promise<ApiCount> {
+async function countQuery(call: Call, query: Query, input: CountInput, endsAt: number): Promise<PartialCount> {
+  const { observer, address, frontEnd, mask, screen, render } = call;
+  const { by, measure, minCount, limit, allowTrace } = input;
   const counter = new Counter({ by, measure }, query.conditions);
   counter.groups.onLimit = listenForLimit({ frontEnd, render });
   // Without `by`, there is one group even if nothing matches.
   if (!by.length) counter.groups.add([], 0);
-  let coverage: Coverage = { read: 0, of: 0, gaps: [] };
+  let finished: Coverage = { read: 0, of: 0, gaps: [] };
   let origin: ReadSource | undefined;
   let hint: Text | undefined;
-  const places = listPlaces(observer, address);
-  const listeners = listenToRead({ frontEnd, render });
-  for (const place of places) {
+  const places = listPlaces(observer, address, screen);
+  const left = [...places];
+  let resume: CountedPlace["resume"];
+
+  async function begin(place: Address, until: number, signal: AbortSignal): Promise<CountedPlace> {
     const mayTrace = await decideTrace({ observer, frontEnd, signal }, place, allowTrace);
-    const counted = await countPlace(
-      observer,
-      place,
-      counter,
-      { query, endsAt, allowTrace: mayTrace, ...listeners, screen },
-      signal,
-      mask,
-    ).catch((error: unknown): CountedPlace => {
+    const request = { query, endsAt: until, allowTrace: mayTrace, ...listenToRead(call), screen };
+    return countPlace(observer, place, counter, request, signal, mask).catch((error: unknown): CountedPlace => {
       // A system that has nothing to count does not end the count of a whole profile.
       if (places.length === 1 || !isFailure(error) || error.code !== "unsupported") throw error;
       return { coverage: coverageOf(0, gap(formatReason(error))) };
     });
-    coverage = addCoverage(coverage, screen?.screenCoverage(counted.coverage) ?? counted.coverage);
-    origin ??= counted.origin;
-    hint ??= counted.hint;
   }
-  // A count of 0 may be followed by another attempt, so the only group is not passed on yet.
-  const takeGroups = by.length ? frontEnd.takeGroups : undefined;
-  const exportGroup = (group: Group) => ({ ...group, values: group.values.map(chooseExport(frontEnd)) });
-  const { groups, total, distinct, gaps } = await (takeGroups
-    ? counter.groups.stream(minCount, limit, (some) => takeGroups(some.map(exportGroup)), signal)
-    : counter.groups.list(minCount, limit, signal));
-  hint ??= counter.filter.explainAbsentFields?.(false);
-  return {
-    groups: groups.map(exportGroup),
-    total,
-    distinct,
-    ...apiCoverage(addCoverage(coverage, { read: 0, of: 0, gaps }), render),
-    ...(hint && { hint: render(hint) }),
-    ...apiOrigin(origin),
-  };
+
+  async function proceed(until: number, signal: AbortSignal): Promise<PartialCount> {
+    for (let place = left[0]; place; place = left[0]) {
+      const counted = await (resume ? resume(until, signal) : begin(place, until, signal));
+      const coverage = addCoverage(finished, screen?.screenCoverage(counted.coverage) ?? counted.coverage);
+      origin ??= counted.origin;
+      hint ??= counted.hint;
+      resume = counted.resume;
+      if (resume) {
+        const soFar = { ...coverage, of: left.length > 1 ? undefined : coverage.of, gaps: [SO_FAR, ...coverage.gaps] };
+        return { ...(await report(soFar, signal)), cursor: keepCount(mask ?? observer, proceed) };
+      }
+      finished = coverage;
+      left.shift();
+    }
+    return report(finished, signal);
+  }
+
+  async function report(coverage: Coverage, signal: AbortSignal): Promise<ApiCount> {
+    // A count of 0 may be followed by another attempt, so the only group is not passed on yet.
+    const takeGroups = by.length ? frontEnd.takeGroups : undefined;
+    const exportGroup = (group: Group) => ({ ...group, values: group.values.map(chooseExport(frontEnd)) });
+    const { groups, total, distinct, gaps } = await (takeGroups
+      ? counter.groups.stream(minCount, limit, (some) => takeGroups(some.map(exportGroup)), signal)
+      : counter.groups.list(minCount, limit, signal));
+    const own = hint ?? counter.filter.explainAbsentFields?.(false);
+    return {
+      groups: groups.map(exportGroup),
+      total,
+      distinct,
+      ...apiCoverage(addCoverage(coverage, { read: 0, of: 0, gaps }), render),
+      ...(own && { hint: render(own) }),
+      ...apiOrigin(origin),
+    };
+  }
+
+  return proceed(endsAt, call.signal);
 }

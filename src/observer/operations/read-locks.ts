@@ -4,7 +4,7 @@ import { globber } from "../../core/names/matcher";
 import { type Text, text } from "../../core/text";
 import { selectRelatedRuns } from "../../features/locks/programs/lock-exits";
 import type { LockSnapshot } from "../../features/locks/snapshot";
-import { refuse } from "../masking/screen";
+import { refuse, type Screen } from "../masking/screen";
 import type { LockService } from "../monitors/lock-service";
 import type { Call } from "./call";
 import { addHints } from "./completeness";
@@ -23,7 +23,8 @@ export async function readLocks(call: Call, { patterns }: { readonly patterns: r
       text("Patterns would be matched against keys, which may be masked."),
       text("Leave out “{0}”.", "patterns"),
     );
-  const snapshot = await locks.readOnce(call, patterns, signal);
+  const read = await locks.readOnce(call, patterns, signal);
+  const snapshot = screen ? { ...read, locks: selectVisible(read.locks, patterns, screen) } : read;
   const listed = screen
     ? await (await import("./screen-locks")).screenLocks(call, screen, snapshot)
     : apiLocks(snapshot, render);
@@ -36,6 +37,15 @@ export async function readLocks(call: Call, { patterns }: { readonly patterns: r
     unmatched.length > 0 && text("No lock that was found matches: {0}.", unmatched.map((one) => shown(one)).join(", ")),
     result.locks.length === 0 && explainNoLocks(call, locks.explainUnscanned(address)),
   );
+}
+
+/** A pattern must not select a lock by the secret in its name. A whole name has come from a pseudonym. */
+function selectVisible(locks: LockSnapshot["locks"], patterns: readonly string[], screen: Screen) {
+  const globs = patterns.map((pattern) => globber(encodeUtf8(pattern)));
+  return locks.filter(({ name }) => {
+    const visible = screen.maskKey(name);
+    return !patterns.length || visible === name || patterns.includes(shown(name)) || globs.some((one) => one(visible));
+  });
 }
 
 /** The events of the containers that hold a lock, or that a recording has seen using one. */

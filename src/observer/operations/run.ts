@@ -15,7 +15,7 @@ import { addDroppedGaps, assertNotDropped } from "./dropped";
 import { InvalidOption, parseInput } from "./input";
 import { MARK_ID, OPERATIONS, type Operation, type OperationName, type Results } from "./operations";
 import { runInScope } from "./run-in-scope";
-import { runScreened } from "./run-screened";
+import { runForAgent, runScreened } from "./run-screened";
 
 /**
  * Runs an operation for a front end. Every rejection has a `code`.
@@ -68,29 +68,43 @@ async function checkAndRun<Name extends OperationName, Link>(
     throw new InvalidOption(`The operation must be one of ${Object.keys(OPERATIONS).join(", ")}`);
   if (observer.isClosed) throw new Failure({ code: "closed", what: text("The observer is closed.") });
   try {
-    const { target, run }: Operation<Name> = OPERATIONS[name];
-    const address = resolveLink(link, target, frontEnd);
-    const mask = frontEnd.isAgent ? await findMask(observer, name, address, options) : undefined;
-    assertNotDropped(observer, address);
-    // Unlike a poll, a call is an explicit request, and its program may have corrected the login meanwhile.
-    observer.allowLogin(address);
+    const address = resolveLink(link, OPERATIONS[name].target, frontEnd);
     const given = { observer, frontEnd, render, signal, address };
-    const result = await runInScope(name, given, isRecord(options) && Boolean(options.cursor), async (scope) => {
-      const runAt = (call: Call<Link>) =>
-        runAtExistingPlace(name, call, isRecord(options) ? options : {}, async () => {
-          if (isLocalAddress(address) && observer.connection(address))
-            await (await import("../local-files/check-call")).checkLocalCall(name, scope.address);
-          return run(call, options);
-        });
-      const call = { ...given, ...scope };
-      return mask ? runScreened(name, call, mask, runAt) : runAt(call);
-    });
-    return target === "profile" ? addDroppedGaps(result, given) : result;
+    const mask = frontEnd.isAgent ? await findMask(observer, name, address, options) : undefined;
+    if (!mask) return await runAtAddress(name, given, options, undefined);
+    return await runForAgent(name, given, options, mask, (stored, admitted) =>
+      runAtAddress(name, { ...given, address: stored }, admitted, mask),
+    );
   } catch (error) {
     if (isFailure(error) || error instanceof InvalidOption) throw error;
     if (signal.aborted) throw cancelled(verbatim(name));
     throw unexpected(error);
   }
+}
+
+async function runAtAddress<Name extends OperationName, Link>(
+  name: Name,
+  given: Call<Link>,
+  options: unknown,
+  mask: Mask | undefined,
+): Promise<Results<Link>[Name]> {
+  const { observer, address } = given;
+  const { target, run }: Operation<Name> = OPERATIONS[name];
+  assertNotDropped(observer, address);
+  // Unlike a poll, a call is an explicit request, and its program may have corrected the login meanwhile.
+  observer.allowLogin(address);
+  const cursor = isRecord(options) && options.cursor ? String(options.cursor) : undefined;
+  const result = await runInScope(name, given, cursor !== undefined, async (scope) => {
+    const runAt = (call: Call<Link>) =>
+      runAtExistingPlace(name, call, isRecord(options) ? options : {}, async () => {
+        if (isLocalAddress(address) && observer.connection(address))
+          await (await import("../local-files/check-call")).checkLocalCall(name, scope.address);
+        return run(call, options);
+      });
+    const call = { ...given, ...scope, cursor };
+    return mask ? runScreened(name, call, mask, runAt) : runAt(call);
+  });
+  return target === "profile" ? addDroppedGaps(result, given) : result;
 }
 
 /**

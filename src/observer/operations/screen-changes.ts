@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { ApiChange } from "../../api";
 import { mapStrings, type Text, text } from "../../core/text";
+import { formatValue } from "../../core/values/format-value";
 import type { Change, Side } from "../../features/changes/change";
 import { type ChangeValues, hasValue } from "../../features/changes/change-values";
 import type { Finding } from "../../features/changes/finding";
@@ -31,7 +32,9 @@ export function findVisibleParts(
   const absent = [symptom?.paths, symptom?.odd]
     .flat()
     .filter((path) => typeof path === "string" && /^[a-z_.]{1,60}$/i.test(path) && !mask.withoutPaths().hides(path));
-  const names = new Set([name.path, formatItem(name), ...fields.map(([path]) => path), ...absent]);
+  const keys = Object.values(masked).flatMap((side) => (hasValue(side) && side.record ? [side.record.key] : []));
+  const shownKeys = keys.flatMap((key) => [key, formatValue(key)]);
+  const names = new Set([name.path, formatItem(name), ...shownKeys, ...fields.map(([path]) => path), ...absent]);
   return (part) =>
     names.has(part) || (part.length >= MIN_QUOTED_LENGTH && fields.some(([, value]) => value.includes(part)));
 }

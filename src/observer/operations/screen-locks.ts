@@ -1,30 +1,39 @@
 import type { ApiLock, ApiLocks } from "../../api";
 import { type Address, shownPath } from "../../core/address";
 import { encodeUtf8, shown } from "../../core/bytes";
+import { pseudonym } from "../../core/secrets/pseudonym";
 import { mapStrings, type RenderText, type Text } from "../../core/text";
 import { binary, shownToken } from "../../features/locks/convention";
 import { listHolders, masterName } from "../../features/locks/labels";
 import type { LockFinding } from "../../features/locks/recording/snapshot";
-import type { Holder, LockSnapshot, LockStatus } from "../../features/locks/snapshot";
+import type { LockSnapshot, LockStatus } from "../../features/locks/snapshot";
 import { WITHHELD } from "../../features/masking/mask";
+import { maskHolders, type NameHolder } from "../masking/mask-holders";
 import type { Screen } from "../masking/screen";
 import { listStrings, withoutQuotes } from "../masking/screen-texts";
-import { pseudonym } from "../masking/seal";
 import type { Call } from "./call";
 import { apiFindings, apiLock, apiLocks } from "./locks";
 
-/** The locks with pseudonyms for holders and waiters, which are stored values, and often the token that releases the lock. */
+/** The locks with masked holders and waiters, which are stored values. */
 export async function screenLocks(call: Call, screen: Screen, read: LockSnapshot): Promise<ApiLocks> {
   const { observer, address, signal, render } = call;
   const hasKeys = screen.hasKeys(address);
   const { locks: service } = await observer.monitors();
   const { locks, coverage, missing, ...snapshot } = read;
   const screened: ApiLock[] = [];
+  const clients = new Map<string, string>();
   for (const lock of locks) {
     const row = hasKeys ? await service.lockAddress(address, lock, signal) : undefined;
     if (row) await screen.prepare([row], signal);
     const sealed = row && screen.isHidden(row) ? screen.hide(row) : undefined;
-    screened.push(screenLock(lock, lock.database ?? snapshot.database, sealed, render));
+    const involved = (snapshot.findings ?? []).filter((one) => one.locks.some(({ id }) => id === lock.id));
+    const named = involved.flatMap((one) => one.clients);
+    const holders = await maskHolders(lock, named, screen.mask, observer.connection(address));
+    // One lock that hides a client hides it in all findings.
+    for (const client of named)
+      if (!clients.has(client) || clients.get(client) === client) clients.set(client, holders.get(client) ?? WITHHELD);
+    const nameHolder: NameHolder = ({ id, decoded = id }) => holders.get(decoded) ?? WITHHELD;
+    screened.push(screenLock(lock, lock.database ?? snapshot.database, sealed, nameHolder, render));
   }
   const summary = apiLocks(
     {
@@ -35,17 +44,19 @@ export async function screenLocks(call: Call, screen: Screen, read: LockSnapshot
     },
     render,
   );
-  const findings = apiFindings({ ...snapshot, locks, missing }, render, (finding) => screenFinding(finding, hasKeys));
+  const findings = apiFindings({ ...snapshot, locks, missing }, render, (finding) =>
+    screenFinding(finding, hasKeys, (client) => clients.get(client) ?? pseudonym(client)),
+  );
   return { ...summary, ...findings, locks: screened };
 }
 
 /** A client may be named by a stored value. Of the other strings in its sentences, only the names of locks stay. */
-function screenFinding(finding: LockFinding, hasKeys: boolean): LockFinding {
+function screenFinding(finding: LockFinding, hasKeys: boolean, maskClient: (client: string) => string): LockFinding {
   const { what, why, fix, doubt, clients } = finding;
   const locks = finding.locks.map((lock) => (hasKeys ? { ...lock, name: encodeUtf8(WITHHELD) } : lock));
   const allowed = new Map<string, string>([
-    ...locks.flatMap(({ name }) => [shown(name), shownToken(binary(name))]).map((name) => [name, name] as const),
-    ...clients.map((client) => [client, pseudonym(client)] as const),
+    ...locks.flatMap(({ name }) => [shown(name), shownToken(binary(name))].map((cut) => [cut, shown(name)] as const)),
+    ...clients.map((client) => [client, maskClient(client)] as const),
   ]);
   const screen = (sentence: Text) => mapStrings(sentence, (part) => allowed.get(part) ?? WITHHELD);
   return {
@@ -55,18 +66,17 @@ function screenFinding(finding: LockFinding, hasKeys: boolean): LockFinding {
     why: screen(why),
     fix: screen(fix),
     doubt: doubt && screen(doubt),
-    clients: clients.map((client) => pseudonym(client)),
+    clients: clients.map(maskClient),
     commands: [],
   };
 }
-
-const nameHolder = ({ id, decoded }: Pick<Holder, "id" | "decoded">): string => pseudonym(decoded ?? id);
 
 /** @param sealed the address of its row, if its name is a masked key */
 function screenLock(
   lock: LockStatus,
   database: string | undefined,
   sealed: Address | undefined,
+  nameHolder: NameHolder,
   render: RenderText,
 ): ApiLock {
   const { convention, confidence, state, heldForMs, ttlMs, acquiredCount, quorum, waiters, fencing, ...own } = apiLock(

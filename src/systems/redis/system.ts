@@ -135,6 +135,8 @@ export const redis: System = {
       "redis.channels",
       "redis.channel",
     ],
+    findNamedDatabase: ({ url = "" }) =>
+      /(?:\/|\?db=)\d+$/i.test(String(url).trim()) ? String(databaseIn(String(url))) : undefined,
     isEntry: ({ path: [db = "", , entry] }) => Boolean(entry) && /^\d+$/.test(segmentText(db) ?? ""),
     isUnmaskable: ({ path }) => segmentText(path[0] ?? "") === "slowlog",
   },

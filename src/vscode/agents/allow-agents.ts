@@ -33,7 +33,7 @@ export async function allowAgents(profile: Profile, consent: Consent): Promise<v
   const { question, detail } = buildAgentsQuestion(allowed);
   if (!(await confirm(localize(question), detail.map(localize).join("\n"), l10n.t("Allow Agents")))) return;
   await consent.allowAgents(allowed);
-  await saveAgents(profile, mask.length || agents.except?.length ? agents : true);
+  await saveAgents(profile, mask.length || agents.except?.length || agents.databases?.length ? agents : true);
   if (!profile.agents) void offerEntry(profile);
 }
 

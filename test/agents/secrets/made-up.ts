@@ -112,6 +112,8 @@ export class MadeUp {
       "link to a commit": `https://git.example.com/shop/api/commit/${this.draw(40, HEX)}`,
       "link to a manual": `https://docs.example.com/session/configuring-idle-timeouts-${digits(2)}`,
       pod: `billing-${this.draw(9, HEX)}-${this.draw(5, LOWER)}`,
+      "pod of a token service": `token-service-${this.draw(9, HEX)}-${this.draw(5, LOWER + DIGITS)}`,
+      "part file": `/data/sessions/part-00000-${this.uuid()}-c000.parquet`,
       holder: `billing-${digits(1)}:pid${digits(4)}`,
       "user key": `user:${digits(4)}`,
       "order key": `order:${this.uuid()}`,

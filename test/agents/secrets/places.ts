@@ -35,7 +35,12 @@ export class Places {
       { system: "hdfs", url: hdfs.url, user: "hdfs" },
     ];
     const search = ["redis", `kafka/topics/${name}`, `hdfs/${name}`];
-    const places = new Places(name, server, writer(server), await startMcp([{ name: "p", agents, search, connections }]));
+    const places = new Places(
+      name,
+      server,
+      writer(server),
+      await startMcp([{ name: "p", agents, search, connections }]),
+    );
     await places.tools.createTopics({ topic: name, numPartitions: 1 });
     await places.files.mkdir(name);
     return places;
@@ -147,7 +152,8 @@ export class Places {
       const listed = await call("list", { address, limit });
       await call("read", { address });
       await call("read", { address: `${address}-absent` });
-      for (const [, uri = ""] of listed.matchAll(/"uri":"([^"]+)"/g)) if (!uri.includes("/channels")) addresses.add(uri);
+      for (const [, uri = ""] of listed.matchAll(/"uri":"([^"]+)"/g))
+        if (!uri.includes("/channels")) addresses.add(uri);
     }
     return answers;
   }

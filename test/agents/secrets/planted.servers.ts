@@ -68,7 +68,11 @@ describe("made-up secrets", () => {
       for (const piece of listPieces(unescapeAnswer(answer))) if (pieces.has(piece)) callOfPiece.set(piece, call);
     const leaks = planted.flatMap(({ kind, place, core }) => {
       const piece = listPieces(core).find((one) => callOfPiece.has(one));
-      return piece ? `${kind} in ${place}: ${piece} in ${callOfPiece.get(piece)}` : [];
+      const call = piece && callOfPiece.get(piece);
+      if (!call) return [];
+      const answer = unescapeAnswer(answers.get(call) ?? "");
+      const at = answer.indexOf(piece);
+      return `${kind} in ${place}, by ${call}: ${answer.slice(Math.max(0, at - 120), at + 40)}`;
     });
     console.log(`      ${leaks.length} of ${planted.length} secrets are in ${answers.size} answers`);
     assert.deepEqual(leaks, []);

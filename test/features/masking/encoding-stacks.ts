@@ -42,7 +42,7 @@ const FORMS: Readonly<Record<Exclude<Form, `uuid-${string}` | `int${number}`> | 
       folded: (bytes) => bytes.toString("base64").replace(/.{64}(?=[^=])/g, "$& "),
       signed: (bytes) => `${bytes.toString("base64url")}.Xk3_9aQ-7bZp2LmN0cVd8RtYw1E`,
       rails: (bytes) => `${bytes.toString("base64").replaceAll("=", "")}--da39a3ee5e6b4b0d3255bfef95601890afd80709`,
-      link: (bytes) => `https://x.test/v1/confirm/${bytes.toString("base64url")}/edit`,
+      link: (bytes) => `https://x.test/v1/files/${bytes.toString("base64url")}/edit`,
     },
   },
   hex: {

@@ -3,8 +3,8 @@ import { type Decoded, Tagged } from "../../../src/core/values/decoded";
 import { plainValue } from "../../../src/core/values/plain-value";
 import { parseJson } from "../../../src/decoders/values/json";
 import { compileMask } from "../../../src/features/masking/mask";
-import { maskText, maskValue } from "../../../src/features/masking/mask-value";
 import { decodeEmbedded } from "../../../src/observer/masking/decode-embedded";
+import { maskText, maskValue } from "./anonymous";
 
 const mask = compileMask({ mask: ["card", "*.email", "customer.phone", "iban*", "手机号"] }, decodeEmbedded);
 const masked = async (value: unknown) => plainValue(await maskValue(parseJson(JSON.stringify(value)), mask));

@@ -68,7 +68,7 @@ describe("the gate for agents", () => {
     agents = { ...agents, except: ["password"] };
     observer.profiles.reload();
     assert.throws(() => admitAgent(observer, "a"), { code: "forbidden" });
-    assert.match(asked.join("\n"), /Exempt from masking: password\.\nMasking goes by field names, so it cannot/);
+    assert.match(asked.join("\n"), /Exempt from masking: password\.\nKnown forms .* Other values in free text/);
   });
 
   it("lists neither other profiles nor their problems", async () => {

@@ -98,7 +98,7 @@ describe("an agent's tools on canaries in random stacks of encodings", () => {
   });
 
   it("has no trace of a canary in any answer", async () => {
-    const hidden = /\[(masked|withheld)\]/;
+    const hidden = /masked-|\[withheld\]/;
     for (const { key } of ITEMS) await assertHidden("read", { address: `${top}/0/${key}` }, hidden);
     await assertHidden("list", { address: jobs.address }, /job:31/);
     await assertHidden("changes", { address: jobs.address }, hidden);
@@ -110,7 +110,7 @@ describe("an agent's tools on canaries in random stacks of encodings", () => {
 
   it("has none in entries and whole values", async () => {
     for (const options of [{ values: true }, { entries: true }, { entries: true, values: true }]) {
-      await assertHidden("search", { ...jobs, ...options }, /\[(masked|withheld)\]/);
+      await assertHidden("search", { ...jobs, ...options }, /masked-|\[withheld\]/);
       assert.doesNotMatch(await call("search", { ...jobs, ...options, text: CANARY }), /^hit /m);
       assert.match(await call("search", { ...jobs, ...options, text: "body" }), /^hit /m);
     }
@@ -178,7 +178,7 @@ describe("an agent's tools on canaries in random stacks of encodings", () => {
     await queue.add("password-reset", { user: "ann", token: CANARY, rawBody: Buffer.from(`{"card":"${CANARY}"}`) });
     await queue.close();
     const job = "redis/0/bull:password-reset:1";
-    await assertHidden("read", { address: `cluster://masked/${job}` }, /ann.*token.*\[masked\].*rawBody.*\[withheld\]/);
+    await assertHidden("read", { address: `cluster://masked/${job}` }, /ann.*token.*masked-.*rawBody.*\[withheld\]/);
     assert.doesNotMatch(await call("read", { address: `cluster://open/${job}` }), /\bann\b/);
   });
 

@@ -9,13 +9,14 @@ import { createObserver, type Observer } from "../../../src/observer/observer";
 import { exactJson } from "../../../src/observer/operations/exact-json";
 import type { OperationName } from "../../../src/observer/operations/operations";
 import { runOperation } from "../../../src/observer/operations/run";
+import { anonymize } from "../../features/masking/anonymous";
 import { Files } from "../../systems/hdfs/files";
 import { Tools } from "../../systems/kafka/tools";
 import { type OwnServer, ownServer, writer } from "../../systems/redis/own-server";
 import { choose, createRandom } from "../../tables/random-parquet";
 import { testHost } from "../test-host";
 
-/** Two data sets that differ only in their names and in masked values. */
+/** Two data sets that differ only in their names and in masked values, of which only equality is visible. */
 const SECRETS = { twin1: ["CANARY-7", "4111", "zebra"], twin2: ['other "one", longer', "99.5", "4111"] } as const;
 type Twin = keyof typeof SECRETS;
 const TWINS = ["twin1", "twin2"] as const;
@@ -128,7 +129,7 @@ describe("masking for agents", () => {
     Promise.all(
       TWINS.map(async (twin) => {
         const result = await run(name, path.replace("TWIN", twin), options, isAgent).then(exactJson, errorMessage);
-        return result
+        return anonymize(result)
           .replaceAll(twin, "TWIN")
           .replace(/"time": ?[\d.]+/g, "")
           .split(/[{}[\],]|\\n|"why": ?"|"$/)
@@ -232,7 +233,7 @@ describe("masking for agents", () => {
     };
     try {
       configure({ mask: ["status"] });
-      assert.match(exactJson(await run("decode", key)), /"status": ?"\[masked\]"/);
+      assert.match(exactJson(await run("decode", key)), /"status": ?"masked-/);
       configure(false);
       const connection = observer.connections().find(({ system }) => system === "redis");
       assert.equal(connection && observer.state(connection).state, "connected");

@@ -1,11 +1,8 @@
 // Keeps e-mail addresses and passwords out of the names in a baseline, whose file is made to be committed.
 
 import { isSecretName } from "../../../core/secrets/secret-names";
-import { LOGIN_PHRASES } from "../../masking/phrases";
+import { EMAIL, LOGIN_PHRASES } from "../../masking/phrases";
 import { listMatches, mergeSpans, replaceSpans } from "../../masking/spans";
-
-/** An e-mail address, also as a URL encodes it. It begins at the start of a word, so a long name takes linear time. */
-const EMAIL = /(?<![\p{L}\p{N}._%+'-])(?<value>[\p{L}\p{N}._%+'-]+(?:@|%40)[\p{L}\p{N}-]+(?:\.[\p{L}\p{N}-]+)+)/dgu;
 
 /** Replaces e-mail addresses, and the passwords of connection strings. */
 export function hideLogins(name: string, replacement = "*"): string {

@@ -34,10 +34,10 @@ export class FieldPrefilter {
 
 const prefilters = new WeakMap<SearchRequest, FieldPrefilter>();
 
-/** Undefined if the filter has to see every item. */
+/** Undefined if the filter has to see every item. With a mask, it must not get a value whose name the mask heeds. */
 export function findFieldPrefilter(request: SearchRequest): FieldPrefilter | undefined {
   const { filter, sink } = request;
-  if (filter.mask || filter.readsKeyFacts || !(filter.projection || sink?.paths?.size)) return undefined;
+  if (filter.readsKeyFacts || !(filter.projection || sink?.paths?.size)) return undefined;
   if (!prefilters.has(request)) {
     const compared = filter.projection?.paths.map((path) => path.join(".")) ?? [];
     prefilters.set(request, new FieldPrefilter(request, new Set([...compared, ...(sink?.paths ?? [])])));

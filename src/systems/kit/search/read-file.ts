@@ -1,4 +1,5 @@
 import { isReadable } from "../../../core/bytes";
+import { NAMELESS_COLUMNS } from "../../../core/contract/disclosure";
 import type { DocumentPart } from "../../../core/contract/document";
 import { gap } from "../../../core/coverage";
 import { text } from "../../../core/text";
@@ -124,11 +125,12 @@ export async function readRows(
   mask?: Reading["mask"],
   fileName = "",
 ): Promise<Part> {
+  if (mask && lacksHeader(table)) return { contents: [], bytes: 0, gaps: [gap(NAMELESS_COLUMNS)] };
   const { rows, end, coverage } = await table.rows(first, ROWS, signal);
   const names = table.columns.map(({ name }) => name);
   const shape = findRowShape(table);
-  // The filter masks cells by their names, which a repeated column or an unrecognized header does not give them.
-  const masked = mask && listMaskedColumns(table, mask);
+  // The filter masks cells by their names, which a repeated column does not give them.
+  const masked = mask && listMaskedColumns(table, mask).map((is, at) => is && names.indexOf(names[at] ?? "") < at);
   const toVisible = (row: (typeof rows)[number]) =>
     masked ? names.map((_, at) => (masked[at] ? null : row[at])) : row;
   // The list of odd rows grows with each page, so the last one reports it.

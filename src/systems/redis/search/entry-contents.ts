@@ -17,7 +17,10 @@ import { fromLatin1, readEntryAt, type TextEntry } from "../values/entries";
 import { parseScore } from "../values/json-text";
 import { NO_BYTES } from "../values/stored-entry";
 import { maskEntries } from "./mask-entries";
-import { decodePlain, isAscii, isJsonElement, toText } from "./plain-elements";
+import { decodePlain, findTextLiteral, isAscii, isJsonElement, lacksLiteral, toText } from "./plain-elements";
+
+/** A mask gets a hash with up to this many fields at once, since one of them may name what another one holds. */
+export const MAX_RECORD_FIELDS = 100;
 
 const TOO_LARGE: Content = {
   bytes: NO_BYTES,
@@ -87,6 +90,45 @@ export class EntryContents {
       contents.push(new PlainEntry(this, readEntryAt(type, value, start), first + at));
     }
     return contents;
+  }
+
+  /**
+   * Like `buildPlain`, with the mask.
+   * @param context the number of leading entries that only name what the next one holds
+   */
+  async buildMasked(
+    entries: readonly TextEntry[],
+    first: number,
+    context: number,
+    request: SearchRequest,
+    signal: AbortSignal,
+  ): Promise<readonly Content[]> {
+    const literal = findTextLiteral(request.filter);
+    const isSettled = this.compileSettle(entries, request);
+    const open = [...entries.entries()]
+      .slice(context)
+      .filter(([, entry]) => !(literal && lacksLiteral(fromLatin1(entry.join(" ")), literal)) && !isSettled?.(entry));
+    const areIndependent = this.type === "stream" || (this.type === "hash" && entries.length > MAX_RECORD_FIELDS);
+    if (areIndependent || !open.length)
+      return this.build(
+        open.map(([, entry]) => entry),
+        0,
+        signal,
+      );
+    const all = await this.build(entries, first - context, signal);
+    return open.map(([at]) => all[at] as Content);
+  }
+
+  /** Undefined if the `FieldPrefilter` cannot be asked: unless all entries are objects, one may name what the next holds. */
+  private compileSettle(entries: readonly TextEntry[], request: SearchRequest) {
+    const { type, mask } = this;
+    const prefilter = type === "stream" ? undefined : findFieldPrefilter(request);
+    const readsFact = type === "hash" ? prefilter?.paths.has("field") : prefilter?.mayReadEntryFacts;
+    const toValue = (entry: TextEntry) => entry[type === "hash" ? 1 : 0] ?? "";
+    if (!prefilter || readsFact || !mask?.ignores(Buffer.from(this.key.key).toString())) return undefined;
+    if (!entries.every((entry) => toValue(entry).startsWith("{"))) return undefined;
+    return (entry: TextEntry) =>
+      (type !== "hash" || mask.ignores(toText(entry[0]))) && prefilter.settleJson(fromLatin1(toValue(entry)));
   }
 
   locate([name]: TextEntry, position: number): Pick<SearchHit, "address" | "time" | "sequence"> {

@@ -1,5 +1,5 @@
 import { type Address, child } from "../../../core/address";
-import { encodeUtf8 } from "../../../core/bytes";
+import { encodeUtf8, isReadable } from "../../../core/bytes";
 import type { SearchMask } from "../../../core/contract/search";
 import { TimeSlice } from "../../../core/deadline";
 import { text } from "../../../core/text";
@@ -42,7 +42,7 @@ export async function maskEntries(
   // If the mask hides all of it, or two fields have become one, no value can be assigned to its entry.
   const pairs: readonly (readonly [Decoded, Decoded])[] =
     whole instanceof Map || Array.isArray(whole) ? [...whole.entries()] : [];
-  return contents.map(({ entry }, at) => {
+  return contents.map(({ entry, bytes }, at) => {
     const pair = pairs.length === contents.length ? pairs[at] : undefined;
     const facts = new Map(entry?.facts);
     if (!pair || mask.hides("score")) facts.delete("score");
@@ -52,6 +52,8 @@ export async function maskEntries(
     return {
       bytes: encodeUtf8(plain ?? decodedLine(own.value, EXCERPT_LENGTH)),
       text: plain,
+      // A search skips pages of text by their bytes, so it must not report what is withheld in them.
+      valueClass: bytes && (bytes.length === 0 || isReadable(bytes)) ? "json" : undefined,
       entry: { facts, locate: () => ({ ...entry?.locate(), address }) },
       decode: async () => own,
     };

@@ -34,9 +34,9 @@ const isPlainRange = (bytes: Uint8Array, start: number, end: number): boolean =>
 export const isJsonElement = (element: string): boolean => element[0] === "{" || element[0] === "[";
 
 /** The literal of a searched text, if a plain collection can match only where its stored bytes have it. */
-export function findTextLiteral({ text, literal, mask }: SearchFilter): SearchLiteral | undefined {
+export function findTextLiteral({ text, literal }: SearchFilter): SearchLiteral | undefined {
   // A backslash may be meant as the escape with which a document shows a line break.
-  if (!text || !literal || mask || text.includes("\\")) return undefined;
+  if (!text || !literal || text.includes("\\")) return undefined;
   const isOfText = literal.parts.includes("key") && literal.parts.includes("value");
   return isOfText && literal.next(LAYOUT, 0) < 0 ? literal : undefined;
 }

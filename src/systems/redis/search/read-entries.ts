@@ -14,11 +14,9 @@ import { type Page, type PageRequest, readPage, SHIFTED } from "../values/pages"
 import { readType } from "../values/read-type";
 import { COLLECTIONS, isCollection } from "../values/types";
 import { WholeRead } from "../values/whole-read";
-import { EntryContents } from "./entry-contents";
+import { EntryContents, MAX_RECORD_FIELDS } from "./entry-contents";
 import { findTextLiteral, hasOnlyPlainElements, lacksLiteral } from "./plain-elements";
 
-/** A mask gets a hash with up to this many fields at once, since one of them may name what another one holds. */
-const MAX_RECORD_FIELDS = 100;
 /** Max bytes of the long fields of one batch, each of which takes a request of its own. */
 const MAX_LONG_BYTES = 4 * MAX_VALUE_BYTES;
 
@@ -95,13 +93,19 @@ class EntryScan {
     const page = this.pending;
     const { type, value, starts, index = 0 } = page;
     const search = this.getRequest();
-    let contents: readonly Content[] = [];
-    if (search.filter.mask || page.longFields || !hasOnlyPlainElements(reader.key, value, collection.decoder)) {
-      const before = search.filter.mask && this.last ? [this.last] : [];
+    let contents: readonly Content[];
+    const { mask } = search.filter;
+    const isPlain = !page.longFields && hasOnlyPlainElements(reader.key, value, collection.decoder);
+    if (isPlain && lacksLiteral(value, findTextLiteral(search.filter))) contents = [];
+    else if (isPlain && !mask) contents = this.contents.buildPlain(value, starts, index, search);
+    else {
+      const before = mask && this.last ? [this.last] : [];
       const entries = [...before, ...(await addLongFields(reader, page))];
-      contents = (await this.contents.build(entries, index - before.length, signal)).slice(before.length);
-    } else if (!lacksLiteral(value, findTextLiteral(search.filter)))
-      contents = this.contents.buildPlain(value, starts, index, search);
+      contents =
+        isPlain && mask
+          ? await this.contents.buildMasked(entries, index, before.length, search, signal)
+          : (await this.contents.build(entries, index - before.length, signal)).slice(before.length);
+    }
     const end = starts.at(-1);
     this.last = page.index === undefined || end === undefined ? undefined : readEntryAt(type, value, end);
     this.pending = undefined;

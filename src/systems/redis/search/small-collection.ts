@@ -28,9 +28,10 @@ export class SmallCollection implements PrefetchedCollection {
     const { filter, entries, order } = request;
     const { type, value } = this;
     const bytes = value.length;
-    if (filter.mask || !hasOnlyPlainElements(this.key, value, this.decoder)) return undefined;
+    if (!hasOnlyPlainElements(this.key, value, this.decoder)) return undefined;
     if ((entries || isNameRuledOut) && lacksLiteral(value, findTextLiteral(filter)))
       return { contents: [], bytes, hasEntries: entries, ruledOut: entries ? countEntries(type, value) : 0 };
+    if (filter.mask && (entries || !filter.mask.ignores(Buffer.from(this.key).toString()))) return undefined;
     if (entries) {
       const starts = this.putInOrder(listEntryStarts(type, value), order);
       const contents = this.openEntries().buildPlain(value, starts, 0, request);
@@ -38,7 +39,7 @@ export class SmallCollection implements PrefetchedCollection {
     }
     const prefilter = type === "hash" ? findFieldPrefilter(request) : undefined;
     if (prefilter?.settle(projectHash(value, prefilter))) return { contents: [], bytes };
-    if (filter.text) return undefined;
+    if (filter.text || filter.mask) return undefined;
     const shown = this.listShown();
     const unparsed = request.sink || filter.projection ? undefined : PlainDocument.ofObjects(type, shown, bytes);
     const document = unparsed ?? PlainDocument.of(type, shown, bytes);

@@ -28,7 +28,7 @@ def write(field):
     yield "Django", signer.sign_object(record)
     yield "Django, compressed", signer.sign_object(record, compress=True)
     yield "itsdangerous", itsdangerous.URLSafeSerializer("k").dumps({field: VALUE})
-    yield "itsdangerous, compressed", "https://x.test/confirm/" + itsdangerous.URLSafeTimedSerializer("k").dumps(record)
+    yield "itsdangerous, compressed", "https://x.test/files/" + itsdangerous.URLSafeTimedSerializer("k").dumps(record)
     yield "Python's bytes", repr(zlib.compress(text.encode()))
     try:
         pydantic.create_model("User", **{field: (int, ...)})(**record)

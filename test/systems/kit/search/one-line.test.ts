@@ -5,7 +5,7 @@ import { searchFiles } from "../../../../src/systems/kit/search/file-search";
 import { MemoryTree, searchTree, toPath } from "./memory-tree";
 
 const FILES = { "a.txt": "needle", "b.txt": "needle\n", "c.log": "a needle, a thread\n", d: "needle\n1\n2\n" };
-const mask: SearchMask = { version: {}, hides: () => false, maskItem: async (item) => item };
+const mask: SearchMask = { version: {}, hides: () => false, ignores: () => true, maskItem: async (item) => item };
 
 describe("a text file whose first line resembles a header", () => {
   for (const [what, filter] of Object.entries({

@@ -43,7 +43,9 @@ export class KeysListing implements Listing {
     // The tree's names may be minutes old.
     const current = isAtStart(folder) && reads === "names";
     const all = await source.tree.keys(address, { cursor, limit: PAGE_ROWS, current }, signal);
-    const keys = search.keys ? { ...all, names: ByteList.of(all.names.toArray().filter(search.keys)) } : all;
+    const { keys: selects, screen } = search;
+    const selected = selects && all.names.toArray().filter((name) => selects(screen?.maskKey(name) ?? name));
+    const keys = selected ? { ...all, names: ByteList.of(selected) } : all;
     const page = { nodes: [], coverage: keys.coverage, next: keys.next };
     if (pendingGap(page.coverage)) return page;
     if (reads === "names") return { ...page, take: (request, inner) => this.takeNames(keys, request, inner) };
@@ -84,7 +86,8 @@ export class KeysListing implements Listing {
       const length = values?.size(at) ?? 0;
       const isWhole = values !== undefined && length > 0 && length <= SHORT_VALUE_BYTES;
       const lacksLiteral = isWhole && (!mayMatchName || filter.matchesName) && valueLacks?.(at);
-      if (lacksLiteral || (isWhole && fields?.settleJson(findPlainJson(names, values, at, decoder)))) {
+      const maySettle = isWhole && fields && (filter.mask?.ignores(names.at(at).toString()) ?? true);
+      if (lacksLiteral || (maySettle && fields.settleJson(findPlainJson(names, values, at, decoder)))) {
         tally.addRead(1, length);
         continue;
       }
