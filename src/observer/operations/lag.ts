@@ -50,7 +50,9 @@ export async function readLag(call: Call, options: LagOptions): Promise<ApiLag> 
   );
   const requested = groups ?? (group === undefined ? [] : [group]);
   const known = requested.length
-    ? (lag.monitor(address).last?.groups ?? []).flatMap(({ sample }) => listRowNames(sample))
+    ? (lag.monitor(address).last?.groups ?? []).flatMap(({ sample }) =>
+        call.screen?.isForeign({ ...address, path: sample.id.split("/") }) ? [] : listRowNames(sample),
+      )
     : [];
   const suggestions = requested.map((name) => !outside.includes(name) && suggestGroupId(name, known));
   const plain = apiLag(snapshot, requested, mask ? withoutKeys(snapshot, render) : render, outside, since);

@@ -61,7 +61,7 @@ export async function runQuery<Result extends ApiCompleteness>(
     item: node,
     isTable: hasRows && isTabular && allowsRows({ source, chain }),
   };
-  const places = listPlaces(observer, address);
+  const places = listPlaces(observer, address, call.screen);
   const stores = places.filter((place) => findLevels(observer, place) === "keys");
   const byKey = stores.length ? readKeyAsPattern(literal) : undefined;
   const byText = readTextAsPattern(literal, stores.length > 0 && !node);

@@ -113,7 +113,7 @@ async function searchItems<Link>(call: Call<Link>, query: Query, input: SearchIn
   const { observer, address, signal, frontEnd, mask, screen, render } = call;
   const { conditions, source } = query;
   const { limit, cursor, order, values, query: statement, allowTrace: traceOption } = input;
-  const places = listPlaces(observer, address);
+  const places = listPlaces(observer, address, screen);
   const request = { ...source, filter: compileFilter(conditions), order, values, screen, statement };
   let plan: string | undefined;
   const exporter = new HitExporter(call, Boolean(values));
