@@ -14,6 +14,7 @@ describe("npm run bench", function () {
     "redis",
     "hdfs",
     "count",
+    "masking:records.count,hash.text",
     "kafka",
     "lag",
     "locks",
