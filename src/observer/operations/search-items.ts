@@ -52,7 +52,7 @@ export function openItemSearch<Link>(
   const { observer, address, signal, frontEnd, mask, screen, render } = call;
   const { conditions, source } = query;
   const { order, values, query: statement, allowTrace: traceOption } = input;
-  const places = listPlaces(observer, address);
+  const places = listPlaces(observer, address, screen);
   const request = { ...source, filter: compileFilter(conditions), order, values, screen, statement };
   const searchStep = followStep ?? observer.searchStep.bind(observer);
   const exporter = new HitExporter(call, Boolean(values));

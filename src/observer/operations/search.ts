@@ -73,12 +73,12 @@ function checkStatement({ observer, address, mask }: Call, input: SearchInput): 
 
 /** Why the hits are not those that the address or the order asks for. */
 function explainHits<Link>(
-  { observer, address, mask }: Call<Link>,
+  { observer, address, mask, screen }: Call<Link>,
   query: Query,
   { order, entries, text: wanted = "" }: SearchInput,
   hits: ApiSearch<Link>["hits"],
 ): readonly (Text | false | undefined)[] {
-  const places = listPlaces(observer, address);
+  const places = listPlaces(observer, address, screen);
   const isOrdered =
     hits.every(({ entry, time }) => entry && time !== undefined) ||
     places.every((place) => findSearchOffer(observer, place)?.follows?.(place));
