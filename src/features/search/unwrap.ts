@@ -11,7 +11,9 @@ const WITHOUT_CONTENT: ReadonlySet<string> = new Set(["$minKey", "$maxKey", "$un
 const OBJECT_TYPES = [...WITHOUT_CONTENT, "$binary", "$regularExpression", "$timestamp", "$dbPointer"];
 
 export const hasObjectType = (value: Decoded): boolean =>
-  value instanceof Map && value.size === 1 && OBJECT_TYPES.some((name) => value.has(name));
+  value instanceof Tagged
+    ? OBJECT_TYPES.includes(`$${value.tag}`)
+    : value instanceof Map && value.size === 1 && OBJECT_TYPES.some((name) => value.has(name));
 
 /** Removes the wrappers around a scalar, so that a date or number is compared by its content, also in Extended JSON. */
 export function unwrap(value: Decoded, left = MAX_WRAPPERS): Decoded {
