@@ -168,7 +168,7 @@ async function chooseMark(
   const found = findLastMarkId(observer, marked);
   if (found === undefined)
     throw new InvalidOption("No mark covers this address. Call mark, run the program, and then call changes");
-  // An address inside any other mark reports that whole mark, as released.
+  // A mark of a whole profile is narrowed to the address. Any other is reported whole, unless `within` is given.
   const narrows = marked.connection && !findMarkedAddress(observer, found).connection;
   return { id: found, within: within ?? (narrows ? address : undefined) };
 }

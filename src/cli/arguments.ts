@@ -12,7 +12,7 @@ import { checkTimeZone, parsePosition } from "../observer/operations/parse-posit
 import { parseSince } from "../observer/operations/parse-since";
 import { COMMANDS, type CommandName, isCommand } from "./commands";
 import { parseCondition, parseCount, parseIgnore, parseImportFormat, parseList, parseTimeSpan } from "./flag-values";
-import { adviseOnWrite } from "./own-commands";
+import { adviseOnWrite } from "./missing-writes";
 import { UsageError } from "./usage-error";
 
 /** A command line that has been checked. */

@@ -1,8 +1,10 @@
-// The command line only imports. Where the fix is another write, it prints the command of the system's own tools.
+// The commands of the systems' own tools that carry out the advice of `lag`, since the command line only imports.
 import type { ApiGroupLag, ApiLag } from "../api";
 import { segmentText } from "../core/address";
 import type { Connection } from "../core/contract/system";
 import { quoteForShell } from "../core/input/shell-words";
+import { inEnglish } from "../core/text";
+import { CLAIM_ADVICE, LOOP_ADVICE, SKIP_ADVICE } from "../features/lag/advice";
 import { findSystem } from "../systems/index";
 import { formatHostPort } from "../systems/kit/fields";
 
@@ -31,7 +33,8 @@ function callRedis(connection: Connection, database: string): readonly (string |
 
 function skipRecord(connection: Connection, { group, verdict }: ApiGroupLag): readonly OwnCommand[] {
   const { topic, partition, committed } = verdict.inputs;
-  if (!verdict.cause?.fix.includes("skip the record") || typeof committed !== "string") return [];
+  const advisesSkip = [SKIP_ADVICE, LOOP_ADVICE].some((advice) => inEnglish(advice) === verdict.cause?.fix);
+  if (!advisesSkip || typeof committed !== "string") return [];
   return formatCommand(`skip ${topic}/${partition}@${committed}, stop the consumers of the group and run`, [
     "kafka-consumer-groups.sh",
     ...["--bootstrap-server", listServers(connection).map(formatHostPort).join(",")],
@@ -43,7 +46,7 @@ function skipRecord(connection: Connection, { group, verdict }: ApiGroupLag): re
 }
 
 function claimEntries(connection: Connection, { group, verdict, stream }: ApiGroupLag): readonly OwnCommand[] {
-  if (!stream || !verdict.advice?.includes("claim its pending entries")) return [];
+  if (!stream || verdict.advice !== inEnglish(CLAIM_ADVICE)) return [];
   const [database = "", key = "", name = ""] = group.split("/");
   const running = stream.consumers?.find(({ idleMs }) => idleMs < DEAD_AFTER_MS)?.name;
   const purpose = running ? "claim the entries" : "claim the entries, put the name of a running consumer for CONSUMER";
@@ -58,21 +61,3 @@ export const listLagCommands = (connection: Connection, { groups }: ApiLag): rea
   groups
     .filter(({ verdict }) => !verdict.ignored)
     .flatMap((group) => [...skipRecord(connection, group), ...claimEntries(connection, group)]);
-
-const WRITES: readonly (readonly [commands: RegExp, advice: string])[] = [
-  [
-    /^(del|delete|rm|remove|unlink)$/,
-    "redis-cli UNLINK KEY, kafka-topics.sh --delete --topic TOPIC or hdfs dfs -rm PATH",
-  ],
-  [/^(reset|reset-offsets|skip|seek)$/, "kafka-consumer-groups.sh --group GROUP --topic TOPIC --reset-offsets"],
-  [
-    /^(produce|send|publish|set|put|write)$/,
-    "kafka-console-producer.sh or redis-cli SET, or pipe the data into import ADDRESS -",
-  ],
-];
-
-/** The advice for a command that this program lacks because it would write. */
-export function adviseOnWrite(command: string): string | undefined {
-  const advice = WRITES.find(([commands]) => commands.test(command))?.[1];
-  return advice && `Only import writes. Use the system's own command, such as ${advice}.`;
-}

@@ -10,6 +10,10 @@ export const LOOP_ADVICE = text(
   "Look for an error in the consumer's log. If it fails on this record, fix the consumer or skip the record.",
 );
 
+export const SKIP_ADVICE = text("If the consumer fails on it, fix the consumer or skip the record.");
+
+export const CLAIM_ADVICE = text("If a consumer has died, claim its pending entries for one that is running.");
+
 export const LOSS_ADVICE = text("Send the lost data again from its source, and raise the retention.");
 
 type Advice = Partial<Record<VerdictState, Text>>;
@@ -41,9 +45,7 @@ const BY_KIND: Readonly<Record<LagKind, (group: GroupLag) => Text | undefined>> 
     return state === "NO_COMMIT" && verdict.inputs.rejoins ? ADVICE.STALLED : ADVICE[state];
   },
   stream: (group) =>
-    isStanding(group) && streamFigures(group.sample)?.pending
-      ? text("If a consumer has died, claim its pending entries for one that is running.")
-      : ADVICE[group.verdict.state],
+    isStanding(group) && streamFigures(group.sample)?.pending ? CLAIM_ADVICE : ADVICE[group.verdict.state],
   queue: (group) => (getDeadLetters(group) ? undefined : ADVICE[group.verdict.state]),
   jobs(group) {
     const { state } = group.verdict;

@@ -2,7 +2,7 @@
 
 import { shown } from "../../../core/bytes";
 import { clockTime, count, type Text, text } from "../../../core/text";
-import { LOOP_ADVICE, LOSS_ADVICE } from "../advice";
+import { LOOP_ADVICE, LOSS_ADVICE, SKIP_ADVICE } from "../advice";
 import { findLibrary } from "../member-library";
 import { describeLoss } from "../past/events";
 import { DEFAULT_PAST_MS } from "../past/story";
@@ -16,7 +16,7 @@ export const MALFORMED_RECORD: CauseRule = {
   explain: ({ judged: { malformed } }) =>
     malformed && {
       text: text("The next record, {0}, is malformed.", malformed.name),
-      fix: text("If the consumer fails on it, fix the consumer or skip the record."),
+      fix: SKIP_ADVICE,
     },
 };
 
