@@ -41,7 +41,7 @@ const TEXT_FORMATS: readonly TextFormat[] = [
   {
     // The printable bytes that the numbers of `guessScalar` can begin with.
     first:
-      "\t\n\r56789:;<=>?@ABCDEFGHIJKLMNOPQRS\xc2\xc3\xc4\xc5\xc6\xc7\xc8\xc9\xca\xcb\xcc\xcd\xce\xcf\xd0\xd1\xd2\xd3",
+      "\t\n\r56789:;<=>?@ABCDEFGHIJKLMNOPQRS^_`abcdefghijklmnopqrst\xc2\xc3\xc4\xc5\xc6\xc7\xc8\xc9\xca\xcb\xcc\xcd\xce\xcf\xd0\xd1\xd2\xd3",
     is: "encoded",
     test: (bytes, start, end, { isRecord }) =>
       isRecord === true && hasNumberSize(end - start) && guessScalar(bytes.subarray(start, end), "value") !== undefined,

@@ -8,6 +8,10 @@ import { shortFloat } from "../short-float";
 import { floating } from "../values/plain";
 import { type Frame, type ReadFrame, repeat, sizedBytes } from "./frame";
 
+/** The seconds since 1970 that an Integer is likely to count. */
+const MIN_SECONDS = Date.UTC(2020, 0) / 1_000;
+const MAX_SECONDS = Date.UTC(2032, 0) / 1_000;
+
 const guessed = (format: string, value: Decoded): Content => ({ format: [format], value, guess: true });
 
 /**
@@ -25,7 +29,8 @@ export function guessScalar(bytes: Uint8Array, role: ValueSource["role"]): Conte
     }
     case 4: {
       const integer = view.getInt32(0);
-      if (integer >= -(2 ** 16) && integer < 10_000_000) return guessed("int32", integer);
+      const isSmall = integer >= -(2 ** 16) && integer < 10_000_000;
+      if (isSmall || (integer >= MIN_SECONDS && integer < MAX_SECONDS)) return guessed("int32", integer);
       const float = shortFloat(view.getFloat32(0));
       return role !== "key" && isOrdinary(float, 6) ? guessed("float", floating(float)) : undefined;
     }

@@ -139,8 +139,11 @@ describe("a guess by place", () => {
       await show(flagged(1), source, { registry }),
       'streams-change > avro (a guess): {"new":{"city":"ana"},"old":null}',
     );
-    assert.equal(await show(hex("000000000706616e01"), source, { registry }), String.raw`avro: {"city":"an\u0001"}`);
-    assert.match(await show(flagged(0), VALUE, { registry }), /\$trailing/);
+    assert.equal(
+      await show(hex("000000000706616e01"), source, { registry }),
+      String.raw`avro (a guess): {"city":"an\u0001"}`,
+    );
+    assert.match(await show(flagged(0), VALUE, { registry }), /^bytes/);
   });
 
   it("calls unframed Avro a guess if an older version reads it differently", async () => {

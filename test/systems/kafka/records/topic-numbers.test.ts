@@ -38,6 +38,18 @@ describe("a record whose bytes are both text and a number", () => {
     assert.deepEqual(await read(PRINTABLE), { format: ["double"], value: 116.6, chosen: "guess" });
   });
 
+  it("is an Integer among others that count seconds since 1970, and a word among words", async () => {
+    const seconds = [Date.UTC(2027, 1, 8) / 1_000, Date.UTC(2027, 1, 9) / 1_000];
+    const integers = seconds.map((value) => Buffer.from(value.toString(16), "hex"));
+    const kiwi = Buffer.from("kiwi");
+    const { read } = readerOf([...integers, kiwi]);
+    assert.deepEqual(await Promise.all([...integers, kiwi].map(async (bytes) => (await read(bytes)).value)), [
+      ...seconds,
+      0x6b697769,
+    ]);
+    assert.equal(plainValue((await readerOf([kiwi, Buffer.from("lime")]).read(kiwi)).value), "kiwi");
+  });
+
   it("stays text in a topic of texts, also beside a stray number", async () => {
     const codes = ["A1B2C3D4", "B1B2C3D4", "ORDER-17", "ORDER-18", "ORDER-19"].map((code) => Buffer.from(code));
     for (const values of [codes.slice(0, 2), [double(12.5), ...codes]])
