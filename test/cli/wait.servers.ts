@@ -96,6 +96,8 @@ describe("waiting and following", () => {
     assert.deepEqual([code, stdout], [4, ""]);
     for (const said of [/1 searched/, /value\.status/, /Nothing has matched within 1 s/, /Seen instead:\n.*"NEW"/])
       assert.match(stderr, said);
+    const otherKey = await run("search", `${kafkaUrl}/${topic}`, "--key", "O-9", "--wait", "1ms");
+    assert.match(otherKey.stderr, /Seen instead:\n.*"NEW"/);
     const absent = await run("search", `${kafkaUrl}/${topic}s`, "--wait", "1ms", "--json");
     const { timedOut, complete, hint } = JSON.parse(absent.stdout);
     assert.deepEqual([absent.code, timedOut, complete], [4, true, false]);
@@ -114,6 +116,21 @@ describe("waiting and following", () => {
     await sleep(500);
     await tools.produce(await create("late"), [order(1, "NEW")]);
     assert.equal((await waiting).code, 0);
+  });
+
+  it("takes the entries of a stream one by one, and needs no trace to wait for a key", async () => {
+    await redis.xadd("payments", "1-1", "order", "O-1", "status", "paid");
+    await redis.xadd("payments", "1-2", "order", "O-2", "status", "failed");
+    const waitForPaid = (id: string) =>
+      run(
+        ...["search", `${server.url}/0/payments`, "--allow-trace", "--wait", "1ms"],
+        ...["--where", `value.order=${id}`, "--where", "value.status=paid"],
+      );
+    assert.deepEqual([(await waitForPaid("O-1")).code, (await waitForPaid("O-2")).code], [0, 4]);
+    await redis.set("invoice:8", "x");
+    assert.equal((await run("search", `${server.url}/0/invoice:8`, "--wait", "1ms")).code, 0);
+    await redis.xgroup("CREATE", "payments", "audit", "$");
+    assert.equal((await run("lag", `${server.url}/0/payments`, "--groups", "audit", "--wait", "1ms")).code, 0);
   });
 
   it("fails at once for a server that is not there", async () => {
@@ -277,7 +294,8 @@ describe("waiting and following", () => {
     assert.match(text, /^pending .*"id":"1-3".*ada1-3/m);
     assert.doesNotMatch(text, /hush-2/);
     const limited = await lag("--limit", "1", "--json");
-    assert.deepEqual([JSON.parse(limited.stdout).groups.length, JSON.parse(limited.stdout).omitted], [1, 1]);
+    const { groups: listed, omitted, complete } = JSON.parse(limited.stdout);
+    assert.deepEqual([listed.length, omitted, complete, limited.code], [1, 1, false, 3]);
     assert.match(limited.stderr, /More follows/);
     assert.equal((await lag(...mail, "--wait", "1ms")).code, 4);
     const waiting = lag(...mail, "--wait", "10m");

@@ -136,7 +136,7 @@ describe("an operation", () => {
       ["list", { signal: {} }, "signal must be an AbortSignal"],
       ["list", 5, "The options must be an object"],
       ["read", { offset: 1.5 }, "offset must be a whole number from 0, not 1.5"],
-      ["decode", { cursor: "next" }, "cursor must be a whole number from 0, not NaN"],
+      ["decode", { cursor: "next" }, "cursor must be the cursor of the previous page"],
       ["decode", { columns: ["id", 2] }, "columns.1 must be a string, not 2"],
       ["lag", { groups: "billing" }, "groups must be a list of strings"],
       ["search", { order: "up" }, 'order must be "newest" or "oldest"'],
@@ -200,7 +200,7 @@ describe("an operation", () => {
   });
 });
 
-const POSITION = "a whole number of milliseconds, { offset } with a whole number, or { group }";
+const POSITION = 'a time such as "10m", a whole number of milliseconds, { offset } with a whole number, or { group }';
 
 describe("the JSON of a result", () => {
   it("keeps what JSON.stringify would reject or change", () => {

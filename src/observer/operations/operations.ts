@@ -61,13 +61,15 @@ export interface Operation<Name extends OperationName> {
   run<Link>(call: Call<Link>, options: unknown): Promise<Results<Link>[Name]>;
 }
 
+const NEXT_PAGE = "the cursor of the previous page";
+
 /** The index of a row, or the position in a list of entries that `limit-entries.ts` writes. */
 const DECODE_CURSOR = v.union(
   [
-    v.pipe(v.string(), v.regex(/^after [\w-]+$/)),
+    v.pipe(v.string(), v.regex(/^after [\w-]+$/, NEXT_PAGE)),
     v.pipe(v.union([v.string(), v.number()]), v.transform(Number), wholeNumber(0)),
   ],
-  "the cursor of the previous page",
+  NEXT_PAGE,
 );
 
 export const MARK_ID = v.string("the ID of a mark");

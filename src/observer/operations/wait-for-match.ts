@@ -1,4 +1,6 @@
 import type { ApiCoverage, ApiSearch } from "../../api";
+import { segmentBytes } from "../../core/address";
+import { hasConditions } from "../../core/contract/search";
 import { coverageOf, gap } from "../../core/coverage";
 import { isFailure, orFailure } from "../../core/failure";
 import { duration, text } from "../../core/text";
@@ -34,20 +36,30 @@ export async function waitForMatch<Link>(
   search: Search,
 ): Promise<ApiSearch<Link>> {
   if (given.cursor !== undefined) throw new InvalidOption("wait ends at the first match, so it takes no cursor");
-  const input = { ...given, limit: 1 };
+  let input: SearchInput = { ...given, limit: 1 };
   const searchWithin = (ms: number, options: SearchInput) =>
     search({ ...call, frontEnd: { ...call.frontEnd, maxSearchMs: Math.max(ms, MIN_SEARCH_MS) } }, options);
   /** The last search of what is stored, and the search of what has arrived since. */
   let stored: ApiSearch<Link> | undefined;
   let log: FollowedLog<Link> | undefined;
 
+  /** In a whole stream, each condition could hold for another entry. Returns true if it has changed the input. */
+  async function selectEntries(): Promise<boolean> {
+    if (input.entries || !(await isStream(call))) return false;
+    input = { ...input, entries: true };
+    return true;
+  }
+
   async function look(leftMs: number): Promise<ApiSearch<Link>> {
     if (stored && log) return addArrivals(stored, await log.look(leftMs));
     // The deadline has cut the first search, and another one would get less far.
     if (stored && leftMs === 0 && isCut(stored)) return stored;
+    await selectEntries();
     // Following begins first, so that nothing is missed in between.
     const opened = await FollowedLog.open(call, input);
-    const found = await searchWithin(leftMs, input);
+    const found = await searchWithin(leftMs, nameKey(call, input));
+    // The stream was created during this look.
+    if (found.hits.length && (await selectEntries())) return look(leftMs);
     // A part that was unreadable, or a topic that a pattern does not match yet, may come later.
     log = found.coverage.gaps.some(({ resumable }) => resumable) ? undefined : opened;
     if (found.hits.length || !stored || !isCut(found)) stored = found;
@@ -70,7 +82,11 @@ export async function waitForMatch<Link>(
   const result = last ?? { hits: [], searched: [], ...apiCoverage(coverageOf(0), render) };
   const others = { ...input, text: undefined, where: undefined, expression: undefined, limit: MAX_SEEN };
   const hasOthers = result.coverage.read > 0 && !input.engine && input.query === undefined;
-  const seen = hasOthers ? await searchWithin(0, others).catch(orFailure(signal)) : undefined;
+  const findSeen = (options: SearchInput) => searchWithin(0, options).catch(orFailure(signal));
+  let seen = hasOthers ? await findSeen(others) : undefined;
+  // Other items with the key say most, but there may be none.
+  if (seen && !isFailure(seen) && !seen.hits.length && others.key !== undefined)
+    seen = await findSeen({ ...others, key: undefined });
   const gaps = [
     ...ended.coverage.gaps,
     ...result.coverage.gaps.map((one) => ({ ...one, resumable: false, state: "final" as const })),
@@ -88,6 +104,20 @@ export async function waitForMatch<Link>(
     !last && !mask && (await suggestName(observer, address, signal)),
   );
 }
+
+const isKey = ({ observer, address }: Call): boolean =>
+  address.path.at(-1) !== "" &&
+  Boolean(findKey(observer, address)) &&
+  !observer.disclosure(address)?.isEntry?.(address);
+
+const isStream = async (call: Call): Promise<boolean> =>
+  isKey(call) && (await findFollowKind(call.observer, call.address, call.signal)) === "stream";
+
+/** A wait for the mere existence of a key needs only its name, which leaves no trace. */
+const nameKey = (call: Call, input: SearchInput): SearchInput =>
+  isKey(call) && !input.entries && input.query === undefined && !hasConditions(input)
+    ? { ...input, key: Uint8Array.from(segmentBytes(call.address.path.at(-1) ?? "")) }
+    : input;
 
 const isCut = ({ coverage }: ApiSearch<unknown>): boolean => coverage.gaps.some(({ state }) => state === "scanning");
 
@@ -126,13 +156,11 @@ class FollowedLog<Link> {
 
   /** Undefined unless new matches can only arrive at the end of the address. */
   static async open<Link>(call: Call<Link>, input: SearchInput): Promise<FollowedLog<Link> | undefined> {
-    const { observer, address, signal } = call;
+    const { observer, address } = call;
     const hasOffsets = (input.from && "offset" in input.from) || (input.to && !("time" in input.to));
     if (!address.connection || hasOffsets || input.engine) return undefined;
     const isTopic = findSearchOffer(observer, address)?.finds === "records";
-    const mayBeStream =
-      input.entries && findKey(observer, address) && !observer.disclosure(address)?.isEntry?.(address);
-    if (!isTopic && !(mayBeStream && (await findFollowKind(observer, address, signal)) === "stream")) return undefined;
+    if (!isTopic && !(input.entries && (await isStream(call)))) return undefined;
     const log = new FollowedLog<Link>();
     const follow = followSteps(call);
     await runQuery(call, input, { hasRows: true, countMatches: () => 1 }, (query) => {

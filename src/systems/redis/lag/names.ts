@@ -20,6 +20,8 @@ export const lagOffer: Offers["lag"] = {
   kinds: ["stream", "jobs"],
   target: ({ path }) => {
     if (path.length === 1 || path.at(-1) === "") return { isParent: true };
-    return path.length === 2 ? { topic: path.join("/") } : {};
+    if (path.length !== 2) return {};
+    const topic = path.join("/");
+    return { topic, qualify: (name) => (parseStream(name) ? name : `${topic}/${segment(name)}`) };
   },
 };
