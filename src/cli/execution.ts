@@ -323,7 +323,7 @@ export class Execution implements CommandContext {
       printWarning("hint", "Some verdicts need history. Add --for 30s to sample first.", terminal);
     else if (sampleMs === undefined && groups.some(mayCommitSoon))
       printWarning("hint", "A running consumer has not committed yet. Add --for 35s to wait for it.", terminal);
-    return this.judge({ complete: result.complete && !result.omitted }, checkLag(result));
+    return this.judge(result, checkLag(result));
   }
 
   /** Groups that have caught up answer the question, whatever else could not be read. */

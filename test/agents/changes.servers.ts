@@ -128,9 +128,12 @@ describe("the report of a run, for programs and agents", () => {
     await other.set("pay:1", JSON.stringify({ salary: { canary: "1" } }));
     await other.rpush("mail:dlq", JSON.stringify({ error: "The mailbox is full" }));
     await other.rpush("pay:dlq", JSON.stringify({ error: "Refused: salary=canary" }));
+    await other.mset("balance:undefined", 1, "price:1", "NaN");
     other.disconnect();
     const answer = await ask({ id: mark.id });
-    assert.match(answer, /"findings":4/);
+    assert.match(answer, /"findings":6/);
+    assert.match(answer, /^finding .*balance:undefined contains undefined\./m);
+    assert.match(answer, /^finding .*price:1, the value contains NaN\./m);
     assert.match(answer, /^finding .*user:1, “age” is text/m);
     assert.match(answer, /^finding .*The mailbox is full/m);
     assert.doesNotMatch(answer, /canary/);

@@ -178,6 +178,9 @@ describe("the first run of a KafkaJS consumer", () => {
     );
   });
 
+  it("passes if the finding is ignored by the group's real name", async () =>
+    assert.deepEqual(await run("ignored", 3, "--ignore", "unconsumed:billing-????????-*"), [0]));
+
   it("fails the check of lag once it has stopped, unless that is accepted", async () => {
     const topic = await createTopic("stopped");
     await tools.produce(topic, [{ value: "a" }, { value: "b" }]);

@@ -56,8 +56,7 @@ function printVerdict(styles: readonly (Style | undefined)[], noun: string, comp
 type Judged = Pick<ApiGroupLag, "containers" | "verdict">;
 
 export function printLag(result: ApiLag, terminal: Terminal): void {
-  const { groups, jobQueues, missing, unchecked } = result;
-  const complete = result.complete && !result.omitted;
+  const { groups, jobQueues, missing, unchecked, complete } = result;
   const { out } = terminal;
   const style = ({ verdict }: Judged) => chooseStyle(verdict, OPEN_VERDICTS.includes(verdict.state));
   // These are no problems of lag, but the table alone would hide them.

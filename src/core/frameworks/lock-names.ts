@@ -36,7 +36,7 @@ const ELECTION = /^(?:leaders?|leadership|elect|elections?)$/;
 const ROLE = /^(?:master|primary|singleton)$/;
 /** Keys with these words are about locks, but are none: `stats:lock:acquired`, `lock:timeout`. */
 const ABOUT_LOCKS =
-  /^(?:count|counter|stats|total|metrics?|attempts|failures|retries|timeout|ttl|config|settings?|enabled|version|seq|sequence|fence|fencing|epoch)$/;
+  /^(?:count|counter|stats|total|metrics?|attempts|failures|retries|timeout|ttl|config|settings?|enabled|version|seq|sequence|fence|fencing|epoch|reason|history)$/;
 
 /** Whether a name has a word for a lock or a lease. `block`, `clock` and `locked` are none. */
 export const suggestsLock = (name: string): boolean =>

@@ -16,6 +16,8 @@ export interface Finding {
   readonly rule: RuleId;
   /** The key pattern, topic or group that the finding is about. It is the same in each run. */
   readonly subject: string;
+  /** The real name of the group or queue, whose numbers `subject` generalizes. It is ignored by either. */
+  readonly name?: string;
   /** One sentence that says what is wrong. It may quote stored values. */
   readonly text: Text;
   /** The affected items. A rule passes the changes themselves where it has them, since there may be 500,000. */

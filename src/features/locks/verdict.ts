@@ -151,9 +151,8 @@ function explainLimit({ state, warning }: LockStatus, held: HeldLock | undefined
   if (!warning) return [];
   return [
     text(
-      "A lock gets a warning when it is held for {0} without a renewal. The setting {1} changes this limit.",
+      "A lock gets a warning when it is held for {0} without a renewal. The setting clusterObserver.locks.warnAfter changes this limit.",
       duration(limits.warnAfter),
-      "clusterObserver.locks.warnAfter",
     ),
     ...(held?.cools ? [text("A finished job can also keep its lock on purpose, for lockAtLeastFor.")] : []),
   ];

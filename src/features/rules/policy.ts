@@ -16,6 +16,7 @@ export interface IgnoreEntry {
 interface RuledFinding {
   readonly rule: string;
   readonly subject?: string;
+  readonly name?: string;
   readonly severity: Severity;
 }
 
@@ -80,8 +81,8 @@ export class FindingPolicy {
     return this.levels.size + this.ignores.length === 0;
   }
 
-  findLevel({ rule, subject = "", severity }: RuledFinding): RuleLevel {
-    if (this.ignores.some((entry) => entry.rule === rule && entry.matches(subject))) return "off";
+  findLevel({ rule, subject = "", name = subject, severity }: RuledFinding): RuleLevel {
+    if (this.ignores.some((entry) => entry.rule === rule && [subject, name].some(entry.matches))) return "off";
     return this.levels.get(rule) ?? severity;
   }
 

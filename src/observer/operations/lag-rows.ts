@@ -23,6 +23,7 @@ export function limitLag(result: ApiLag, limit: number | undefined): ApiLag {
     groups: groups.filter((row) => kept.has(row)),
     jobQueues: jobQueues.filter((row) => kept.has(row)),
     omitted: groups.length + jobQueues.length - limit,
+    complete: false,
   };
 }
 
@@ -32,7 +33,6 @@ export async function addPending<Link>(call: Call<Link>, result: ApiLag, limit =
   const { lag } = await observer.monitors();
   const groups: ApiGroupLag[] = [];
   const reasons = new Set(result.why?.split("\n"));
-  let hasMore = false;
   for (const row of result.groups) {
     const { stream, group } = row;
     if (!stream || stream.pending === "0") {
@@ -43,13 +43,13 @@ export async function addPending<Link>(call: Call<Link>, result: ApiLag, limit =
     const list = await lag.listPending(address, { id: group, tab: ALL_PENDING, limit }, signal);
     const entries: ApiPendingEntry[] = [];
     for (const entry of list.items.values()) entries.push(await exportEntry(call, entry, reasons));
-    hasMore ||= list.hasMore;
+    if (list.hasMore)
+      reasons.add(render(text("More pending entries follow. Raise {0} to list them.", nameOption("limit"))));
     groups.push({ ...row, stream: { ...stream, entries } });
   }
   return addHints(
     render,
     { ...result, groups, ...(reasons.size > 0 && { complete: false, why: [...reasons].join("\n") }) },
-    hasMore && text("More pending entries follow. Raise {0} to list them.", nameOption("limit")),
     !groups.some(({ stream }) => stream) && text("Only the groups of Redis streams have pending entries."),
   );
 }

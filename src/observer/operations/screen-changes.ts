@@ -7,6 +7,7 @@ import { type ChangeValues, hasValue } from "../../features/changes/change-value
 import type { Finding } from "../../features/changes/finding";
 import { listAllFields } from "../../features/changes/hints";
 import { formatItem } from "../../features/changes/names";
+import { findPlaceholder } from "../../features/changes/placeholders";
 import { type Mask, WITHHELD } from "../../features/masking/mask";
 import { CHANGE_RULES } from "../../features/rules/catalog";
 import type { Screen } from "../masking/screen";
@@ -35,8 +36,9 @@ export function findVisibleParts(
   const keys = Object.values(masked).flatMap((side) => (hasValue(side) && side.record ? [side.record.key] : []));
   const shownKeys = keys.flatMap((key) => [key, formatValue(key)]);
   const names = new Set([name.path, formatItem(name), ...shownKeys, ...fields.map(([path]) => path), ...absent]);
-  return (part) =>
-    names.has(part) || (part.length >= MIN_QUOTED_LENGTH && fields.some(([, value]) => value.includes(part)));
+  const texts = [name.path, ...fields.map(([, value]) => value)];
+  const mayQuote = (part: string) => part.length >= MIN_QUOTED_LENGTH || findPlaceholder(part)?.token === part;
+  return (part) => names.has(part) || (mayQuote(part) && texts.some((one) => one.includes(part)));
 }
 
 /**

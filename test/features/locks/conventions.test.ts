@@ -44,6 +44,7 @@ describe("the conventions", () => {
     ["a hash with a count that is no number", "x", hash({ [`${CLIENT}:1`]: "many" })],
     ["the flag of a locked account", "user:7:locked", string("1", null)],
     ["a lock that is switched off", "door:lock", string("false", null)],
+    ["why an account is locked", "account:3:lock_reason", string("fraud", null)],
     ["a counter of locks", "stats:lock:acquired", string("41", null)],
     ["a word that contains lock", "block:7", string("1")],
     ["a word that ends in lock", "db:deadlock", string("1")],

@@ -148,6 +148,7 @@ export function reportUnconsumed({ group, topic, unread }: Laggard): Finding {
   return {
     rule: "unconsumed",
     subject: generalizePart(group.id),
+    name: group.id,
     text: sentence,
     items: changes,
     searchText: topic,

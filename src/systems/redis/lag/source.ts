@@ -265,6 +265,7 @@ export class StreamLag implements LagSource {
       const listed = entries === undefined || isFailure(entries) ? undefined : arrayIn(entries);
       const [id, holder, idle] = listed?.length ? arrayIn(listed[0]) : [];
       const isPending = backlog.group.pending > 0n;
+      if (isPending && !listed && !missing.includes(UNREAD_PENDING)) missing.push(UNREAD_PENDING);
       details.set(backlog, {
         members: consumers === undefined || isFailure(consumers) ? undefined : consumersIn(consumers),
         oldestAt: id === undefined ? undefined : parseIdTime(entryIdIn(id)),
@@ -279,6 +280,7 @@ export class StreamLag implements LagSource {
 }
 
 const CONSUMERS = text("The consumers");
+const UNREAD_PENDING: Missing = { what: text("The pending entries"), why: text("XPENDING is refused, or has failed.") };
 
 const inBatches = <T>(items: readonly T[], read: (batch: readonly T[]) => Promise<void>): Promise<unknown> =>
   pMap(chunks(items, BATCH), read, { concurrency: LANES });

@@ -361,7 +361,9 @@ describe("stream groups", () => {
         taken = { ...(await sample(session)), takenAt };
         await judge.add(taken, NEVER);
       }
-      const { verdict } = apiLag(await judge.snapshot(taken, [], NEVER)).groups[0] ?? assert.fail();
+      const { groups, complete, why } = apiLag(await judge.snapshot(taken, taken.missing, NEVER));
+      const { verdict } = groups[0] ?? assert.fail();
+      assert.deepEqual([complete, why], [false, "The pending entries: XPENDING is refused, or has failed."]);
       assert.match(`${verdict.state} ${verdict.caveat}`, /^OK XPENDING failed/);
       assert.match(await client.info("commandstats"), /cmdstat_xpending:.*rejected_calls=1,/);
     }).finally(() => client.disconnect());

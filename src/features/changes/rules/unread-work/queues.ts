@@ -38,6 +38,7 @@ export function judgeQueueRun(run: QueueRun, host: HostRun): Finding | undefined
   const report = (rule: RuleId, sentence: Text): Finding => ({
     rule,
     subject: generalizePart(name),
+    name,
     text: sentence,
     items: [{ address: queue.address }],
     searchText: name,

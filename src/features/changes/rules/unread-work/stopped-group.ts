@@ -65,6 +65,7 @@ export function judgeStoppedGroup(
   return {
     rule: isShort ? "commit-short" : "unconsumed",
     subject: generalizePart(group.id),
+    name: group.id,
     text: isShort ? describeShort(run, left.length, where) : describeStop(run, left, where),
     items: left.flatMap((one) => {
       const old =

@@ -83,6 +83,7 @@ export function judgeStreamRun(run: StreamRun, timing: StreamTiming): Finding | 
   const report = (rule: RuleId, sentence: Text, symptom: Finding["symptom"]): Finding => ({
     rule,
     subject: `${generalizePart(stream.name)}/${generalizePart(name)}`,
+    name: `${stream.name}/${name}`,
     text: sentence,
     items: [{ address: stream.address }],
     searchText: stream.name,
