@@ -11,6 +11,7 @@ import { decompressAvailable } from "./compression/truncated";
 import { TABLE_FORMATS } from "./file-kind";
 import type { Compression } from "./format-names";
 import { valueFormat } from "./formats";
+import { withoutExpiry } from "./frameworks/symfony";
 import { looksLikeProtobuf } from "./schemas/protobuf-fields";
 import { decodeRows } from "./values/rows";
 import { looksLikeIgbinary, looksLikeLz4MessagePack, looksLikeMarshal, looksLikePhp } from "./values/signatures";
@@ -144,7 +145,7 @@ export async function decodeFormat(format: string, bytes: Uint8Array, search: Se
   // Laravel serializes what is serialized already.
   const inner = format === "php" && typeof value === "string" ? encodeUtf8(value) : undefined;
   const again = inner && looksLikePhp(inner) && (await attempt(format, search, () => decode(inner, search.budget())));
-  return { format: [format], value: again || value };
+  return withoutExpiry({ format: [format], value: again || value });
 }
 
 /** Text that is a structure in itself, or else just text. */

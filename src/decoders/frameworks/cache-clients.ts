@@ -12,7 +12,6 @@ import { looksLikeIgbinary, looksLikeMarshal } from "../values/signatures";
 import { byGoCache } from "./go-cache";
 import { isBase64Gzip } from "./location";
 import { findPhpCodec, findScalar, isFlaggedCompressed, mayBeTextPickle } from "./memcached-flags";
-import { withoutExpiry } from "./symfony";
 
 /** What a client of Redis or Memcached puts around the output of its serializer. */
 interface Wrapper {
@@ -49,8 +48,7 @@ export async function byCacheClient(bytes: Uint8Array, search: Search, flags = 0
   const marked = await unwrap([phpMemcached, phpRedisLz4, railsEntry, symfonyTags, magento, base64Gzip]);
   if (marked) return marked;
   const content = await byContent(bytes, search);
-  if (content.format[0] !== "bytes" && !content.guess)
-    return byInnerValue(withoutExpiry(content), search, flags, depth);
+  if (content.format[0] !== "bytes" && !content.guess) return byInnerValue(content, search, flags, depth);
   // Too short for `byContent`, to which it may be a number.
   const format = looksLikeIgbinary(bytes) ? "igbinary" : looksLikeMarshal(bytes) ? "marshal" : undefined;
   const found =

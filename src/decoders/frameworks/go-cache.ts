@@ -7,10 +7,13 @@ import { attempt, byContent, type Content, decodeFormat, type Search } from "../
 const MIN_COMPRESSED_BYTES = 64;
 const PLAIN = 0;
 const S2 = 1;
+/** The types of MessagePack from a float of 32 bits to an integer of 64. */
+const FIRST_NUMBER = 0xca;
+const LAST_NUMBER = 0xd3;
 
 const isWord = (item: Decoded): boolean => typeof item === "string" && item !== "" && isReadable(Buffer.from(item));
 
-/** Undefined for other bytes, and for a short value without words, which cannot be told from a number. */
+/** Undefined for other bytes, and for a short list without words or an integer of one byte, which could be anything. */
 export async function byGoCache(bytes: Uint8Array, search: Search): Promise<Content | undefined> {
   const packed = bytes.subarray(0, -1);
   if (bytes.at(-1) === S2) {
@@ -20,9 +23,13 @@ export async function byGoCache(bytes: Uint8Array, search: Search): Promise<Cont
     return found && { ...found, format: ["go-redis", "s2", "msgpack"] };
   }
   const [first = 0] = packed;
-  if (bytes.at(-1) !== PLAIN || packed.length >= MIN_COMPRESSED_BYTES || first <= 0x80 || first >= 0xa0)
-    return undefined;
+  if (bytes.at(-1) !== PLAIN || packed.length >= MIN_COMPRESSED_BYTES) return undefined;
   const format = ["go-redis", "msgpack"];
+  if (first >= FIRST_NUMBER && first <= LAST_NUMBER) {
+    const found = await decodeFormat("msgpack", packed, search);
+    return found && { ...found, format, guess: true };
+  }
+  if (first <= 0x80 || first >= 0xa0) return undefined;
   const named = await byContent(packed, { ...search, problems: [] });
   if (named.format[0] === "msgpack") return { ...named, format };
   const { value } = (await decodeFormat("msgpack", packed, search)) ?? {};

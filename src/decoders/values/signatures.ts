@@ -28,11 +28,11 @@ const IS_IN_PHP_NAME = Uint8Array.from({ length: 256 }, (_, byte) =>
 );
 const MAX_PHP_NAME_BYTES = 100;
 
-/** Whether a range begins like an array, an object or a string from PHP's `serialize`, or like a session. */
+/** Whether a range begins like an array, an object, a string or a null from PHP's `serialize`, or like a session. */
 export const looksLikePhp = (bytes: Uint8Array, start = 0, end = bytes.length): boolean =>
   bytes[start + 1] === COLON
     ? /^(?:a:\d+:\{|[sOCE]:\d+:")/.test(readHead(bytes, start, end, 16))
-    : isPhpSession(bytes, start, end);
+    : (end - start === 2 && readHead(bytes, start, end, 2) === "N;") || isPhpSession(bytes, start, end);
 
 /** Whether a range begins with a name, a bar and a serialized value. */
 export function isPhpSession(bytes: Uint8Array, start = 0, end = bytes.length): boolean {

@@ -338,6 +338,7 @@ export class Groups {
 function listMeasured(value: Decoded): readonly Decoded[] {
   if (typeof value !== "object") return [value];
   const content = openWrappers(value);
+  if (content === null) return [null];
   const items = readUnknownObject(value) ? undefined : readList(value);
   return items ?? [(content instanceof Map && readObjectContent(content)) || value];
 }

@@ -35,7 +35,7 @@ const EVERYWHERE = { from: 0, to: 0, below: true, above: true };
 const BY_TYPE: Outline = { comparison: { kind: "type" }, passesList: true };
 const ALWAYS: Outline = { ...BY_TYPE, number: EVERYWHERE, time: EVERYWHERE };
 
-const hasValue = (field: Field): Condition => anyValue(field, (value) => value !== null, undefined, ALWAYS);
+const hasValue = (field: Field): Condition => anyValue(field, (value) => unwrap(value) !== null, undefined, ALWAYS);
 
 /** The comparison `!=`: the field has a value, and none of its values is equal. As in SQL, a null differs from nothing. */
 const differs: Comparison = (field, operand, zone) => allOf([not(equals(field, operand, zone)), hasValue(field)]);

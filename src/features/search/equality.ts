@@ -90,7 +90,7 @@ export function compileEquality(field: Field, operand: Operand, zone: TimeZone):
   const wanted = new Wanted(field, operand, zone);
   const met = new MetValues(field.name ?? field.part ?? "value");
   const uncompared = new UncomparedValues(field, operand.text);
-  const test = new EqualityTest(wanted, met, uncompared, field.isWhole === true);
+  const test = new EqualityTest(wanted, met, uncompared, field);
   return {
     field: { ...field, uncompared, explain: (testedType) => met.explain(testedType) },
     findIn: (value) => test.findIn(value),
@@ -112,7 +112,7 @@ class EqualityTest {
     private readonly wanted: Wanted,
     private readonly met: MetValues,
     private readonly uncompared: UncomparedValues,
-    private readonly isWhole: boolean,
+    private readonly field: Pick<Field, "isWhole" | "part">,
   ) {
     this.incomparable = incomparableWith(wanted.operand);
     this.wantsNull = wanted.find("constant")?.constant === null;
@@ -125,7 +125,8 @@ class EqualityTest {
     if (value === null || (value === "null" && this.wantsNull)) return this.findNull(wrapped, value);
     const compared = { wrapped, value, written: writtenValue(value) };
     const result =
-      this.testReadings(compared) ?? (value instanceof Map ? this.findInObject(compared, value) : undefined);
+      this.testReadings(compared) ??
+      (value instanceof Map ? this.findInObject(compared, value) : this.findInBytes(value));
     if (typeof result === "object") this.uncompared.noteSkipped(wrapped);
     else if ((this.uncompared.isWatching || typeof value === "object") && compared.written !== "")
       this.uncompared.note(wrapped, value, result !== undefined || !this.isForeign(compared));
@@ -154,7 +155,7 @@ class EqualityTest {
     const content = readObjectContent(object);
     if (content !== undefined) return this.testReadings({ wrapped, value: content, written: writtenValue(content) });
     // The items of a list follow it.
-    if (this.takesAny || this.isWhole || object.size === 0 || readPhpList(object)) return undefined;
+    if (this.takesAny || this.field.isWhole || object.size === 0 || readPhpList(object)) return undefined;
     if (hasObjectType(wrapped) || this.wanted.operand.text === "") return undefined;
     const { spellings } = this.wanted;
     if (!spellings || spellings.some((one) => written.includes(one))) return this.incomparable;
@@ -162,12 +163,18 @@ class EqualityTest {
     return undefined;
   }
 
+  /** A whole value in a format that we do not know may be the number. */
+  private findInBytes(value: Decoded): Undecided | undefined {
+    const isWholeValue = this.field.isWhole && this.field.part === "value";
+    return isWholeValue && this.wantsNumber && value instanceof Uint8Array ? this.incomparable : undefined;
+  }
+
   /** Whether a value is of a kind that cannot equal the operand. An object is no word, and a word is no number. */
   private isForeign(compared: Compared): boolean {
     const { value } = compared;
     if (this.takesAny) return false;
     // A whole key or value, such as a session among counters, is often of another kind without hiding a match.
-    if (this.isWhole && !this.wanted.find("constant")) return this.wantsNumber && value instanceof Uint8Array;
+    if (this.field.isWhole && !this.wanted.find("constant")) return this.wantsNumber && value instanceof Uint8Array;
     if (value instanceof Map) return readObjectContent(value) === undefined;
     return this.wanted.readings.some(({ isForeign }) => isForeign?.(compared));
   }

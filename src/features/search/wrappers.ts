@@ -67,6 +67,15 @@ function openDotNetList(fields: Fields): Decoded | undefined {
   return Array.isArray(items) ? items : undefined;
 }
 
+const GO_NULLABLE_FIELDS = ["String", "Int64", "Int32", "Int16", "Byte", "Float64", "Bool", "Time", "V"];
+
+/** The nullable types of Go's database/sql, such as `{ "String": "", "Valid": false }`. */
+function openGoNullable(fields: Fields): Decoded | undefined {
+  const isValid = fields.size === 2 ? fields.get("Valid") : undefined;
+  const name = typeof isValid === "boolean" ? GO_NULLABLE_FIELDS.find((one) => fields.has(one)) : undefined;
+  return name && (isValid ? fields.get(name) : null);
+}
+
 const PYTHON_CALLS = new Map<string, OpenCall>([
   ["datetime.timedelta", openTimeDelta],
   ["pandas._libs.tslibs.timedeltas._timedelta_unpickle", openPandasTimedelta],
@@ -95,8 +104,10 @@ function openTypedArray([name, content]: readonly Decoded[]): Decoded | undefine
 export function openWrapper(value: Decoded): Decoded | undefined {
   if (Array.isArray(value)) return value.length === 2 ? openTypedArray(value) : undefined;
   // A generated document has a tag around text as a field.
-  if (value instanceof Map)
-    return value.size === 1 && value.has("$enum") ? openPhpEnum(value.get("$enum")) : openDotNetList(value);
+  if (value instanceof Map) {
+    if (value.size === 1 && value.has("$enum")) return openPhpEnum(value.get("$enum"));
+    return openDotNetList(value) ?? openGoNullable(value);
+  }
   if (!(value instanceof Tagged)) return undefined;
   const { tag, value: content } = value;
   if (typeof content === "string") return tag === "enum" ? openPhpEnum(content) : undefined;
@@ -141,7 +152,7 @@ const MAX_WRAPPERS = 6;
 export function openWrappers(wrapped: Decoded): Decoded {
   let value = wrapped;
   for (let left = MAX_WRAPPERS; left > 0 && typeof value === "object"; left--) {
-    const inner = openWrapper(value) ?? (value instanceof Tagged ? value.value : undefined);
+    const inner = value instanceof Tagged ? (openWrapper(value) ?? value.value) : openWrapper(value);
     if (inner === undefined) break;
     value = inner;
   }

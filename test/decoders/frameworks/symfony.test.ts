@@ -11,6 +11,23 @@ describe("an entry of Symfony's cache since 6.1", () => {
   });
 });
 
+describe("a cached value of PHP", () => {
+  it("is the same in a key, a record and a file", async () => {
+    const entry = latin1('a:1:{s:10:"\x9dA\x185\x10\0\0\0\x04_";i:150;}');
+    for (const source of [CACHED, { name: "orders", role: "value" }, { name: "/orders", role: "value" }] as const) {
+      assert.equal(await show(entry, source), "symfony > php: 150");
+      assert.equal(await show(latin1("N;"), source), "php: null");
+    }
+  });
+});
+
+describe("a number of go-redis/cache", () => {
+  it("is a guess, unless it has only one byte", async () => {
+    assert.equal(await show(latin1("\xcc\x96\0"), CACHED), "go-redis > msgpack (a guess): 150");
+    assert.match(await show(latin1("2\0"), CACHED), /^bytes/);
+  });
+});
+
 describe("a message of Symfony Messenger in Redis", () => {
   /** PHP: addslashes(serialize(new App\Mail($to))), with a private property */
   const toBody = (to: string) => String.raw`O:8:\"App\\Mail\":1:{s:12:\"\0App\\Mail\0to\";s:1:\"${to}\";}`;

@@ -25,7 +25,7 @@ describe("a comparison that meets no value of its operand's kind", () => {
 
   it("shows an object, and bytes where a number is wanted", async () => {
     assert.match((await search("total = paid", ['{"total":{"units":5}}'])).hint, /such as \{"units":5\}/);
-    assert.match((await search("value = 1772620201", [Buffer.from("69a809a8", "hex")])).hint, /such as \{"base64"/);
+    assert.match((await search("value = 1772620201", [Buffer.from("f9a809a8", "hex")])).hint, /such as \{"base64"/);
   });
 
   it("shows a number or a word where a Boolean is wanted", async () => {
@@ -52,6 +52,20 @@ describe("a value that cannot be compared, beside some that can", () => {
     return [hits, skipped, /such as (.*)\.$/.exec(say(filter.explainAbsentFields?.(true)))?.[1]];
   };
   const TOTALS = ['{"total":20}', '{"total":{"amount":20}}', '{"total":{"amount":3}}', '{"total":null}', "{}"];
+
+  it("may be bytes that stand for the number", async () => {
+    for (const [sign, hits] of Object.entries({ "=": 1, "!=": 1 })) {
+      const result = await search(`value ${sign} 50`, ["50", "7", Buffer.from("2\0")]);
+      assert.deepEqual([result.hits, result.isComplete], [hits, false]);
+    }
+  });
+
+  it("is not one of Go's nullable values", async () => {
+    const notes = ['"gift","Valid":true', '"rush","Valid":true', '"","Valid":false'];
+    const values = notes.map((note) => `{"note":{"String":${note}}}`);
+    for (const expression of ["note = gift", "note != gift", "note is null", "note.Valid = false"])
+      assert.deepEqual(await count(expression, values), [1, 0, undefined], expression);
+  });
 
   it("is counted and shown, and stays out under not", async () => {
     assert.deepEqual(await count("total > 5", TOTALS), [1, 2, '{"amount":20}']);
