@@ -335,6 +335,8 @@ export interface Discovery {
 export interface DiscoveryCoverage extends Coverage {
   /** The progress as a sentence, such as "Scanned 12,000 of about 1,000,000 keys." */
   readonly text: Text;
+  /** The share of each database that has keys, by `LockName.database`. The source's own one is "". */
+  readonly databases?: Readonly<Record<string, Pick<Coverage, "read" | "of">>>;
 }
 
 /** An expiring key that may be a lock, and whose idle time a read is about to reset. */

@@ -12,6 +12,10 @@ function listAllowed(observer: Observer, address: Address): readonly string[] | 
   return home === undefined || more === "all" ? undefined : [...new Set([home, ...more.map(String)])];
 }
 
+/** Whether agents may read only some databases of the connection at an address. */
+export const isConfined = (observer: Observer, address: Address): boolean =>
+  listAllowed(observer, address) !== undefined;
+
 /** Whether an address is in a database that agents may not read. */
 export function isForeign(observer: Observer, address: Address): boolean {
   const first = segmentText(address.path[0] ?? "") ?? "";

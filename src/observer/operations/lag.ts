@@ -22,6 +22,7 @@ import {
 import type { Mask } from "../../features/masking/mask";
 import { listLagRules } from "../../features/rules/catalog";
 import { countIgnored } from "../../features/rules/level";
+import { isConfined } from "../masking/databases";
 import { suggestNearest } from "../names/suggest-name";
 import type { Call } from "./call";
 import { addHints, apiCompleteness, apiMissing } from "./completeness";
@@ -42,18 +43,19 @@ export async function readLag(call: Call, options: LagOptions): Promise<ApiLag> 
   const { lag } = await observer.monitors();
   const { group, topic, isParent, qualify } = lag.target(address);
   const groups = qualify ? options.groups?.map(qualify) : options.groups;
-  const { otherQueues, outside, ...snapshot } = await lag.readOnce(
-    address,
-    groups,
-    signal,
-    spanMs && Math.min(spanMs, MAX_PAST_MS),
-  );
+  const {
+    otherQueues,
+    outside: elsewhere,
+    ...snapshot
+  } = await lag.readOnce(address, groups, signal, spanMs && Math.min(spanMs, MAX_PAST_MS));
   const requested = groups ?? (group === undefined ? [] : [group]);
   const known = requested.length
     ? (lag.monitor(address).last?.groups ?? []).flatMap(({ sample }) =>
         call.screen?.isForeign({ ...address, path: sample.id.split("/") }) ? [] : listRowNames(sample),
       )
     : [];
+  const seesAll = !mask || !isConfined(observer, address);
+  const outside = seesAll ? elsewhere : elsewhere.filter((name) => known.includes(name));
   const suggestions = requested.map((name) => !outside.includes(name) && suggestGroupId(name, known));
   const plain = apiLag(snapshot, requested, mask ? withoutKeys(snapshot, render) : render, outside, since);
   const result = addHints(render, plain, ...suggestions);
@@ -65,7 +67,8 @@ export async function readLag(call: Call, options: LagOptions): Promise<ApiLag> 
       (group ?? topic ?? groups) === undefined &&
       result.groups.length > 0 &&
       text("The groups are those of the whole connection."),
-    otherQueues > 0 &&
+    seesAll &&
+      otherQueues > 0 &&
       text("Job queues outside of this address: {0}. The connection's address lists all.", count(otherQueues)),
     requested.some((name) => !known.includes(name)) &&
       !snapshot.groups.length &&

@@ -35,11 +35,17 @@ export async function screenLocks(call: Call, screen: Screen, read: LockSnapshot
     const nameHolder: NameHolder = ({ id, decoded = id }) => holders.get(decoded) ?? WITHHELD;
     screened.push(screenLock(lock, lock.database ?? snapshot.database, sealed, nameHolder, render));
   }
+  // The scan is shared with the editor, and covers all databases.
+  const [database] = address.path;
+  const share =
+    database !== undefined && coverage?.databases
+      ? (coverage.databases[database === snapshot.database ? "" : database] ?? { read: 0, of: 0 })
+      : undefined;
   const summary = apiLocks(
     {
       ...snapshot,
       locks: [],
-      coverage: coverage && { ...coverage, ...screen.screenCoverage(coverage) },
+      coverage: coverage && { ...coverage, ...screen.screenCoverage(coverage), ...share },
       missing: missing.map(({ what, why }) => ({ what, why: withoutQuotes(why) })),
     },
     render,

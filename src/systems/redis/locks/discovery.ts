@@ -26,6 +26,8 @@ interface State {
   /** the cursor of each database's scan; "" at the end */
   readonly at: Readonly<Record<string, string>>;
   readonly scanned: number;
+  /** the shares of `scanned`, as in `DiscoveryCoverage.databases` */
+  readonly shares?: Readonly<Record<string, number>>;
   /** The servers that have failed in this round. Their rest is not scanned, even if they respond again. */
   readonly failed?: readonly string[];
 }
@@ -62,10 +64,6 @@ export async function discoverNames(
       found.map((name): [string, LockName] => [`${database}/${name.toString("latin1")}`, { name, database }]),
     ),
   );
-  const sizes = parts.map(({ size }) => size);
-  const of = sizes.some((size) => size === undefined)
-    ? undefined
-    : sizes.reduce<number>((all, size) => all + (size ?? 0), 0);
   const over = parts.every(({ cursor }) => cursor === "");
   const failed = new Set(state.failed);
   for (const part of parts) if (part.failed) failed.add(part.server.node.hostPort);
@@ -77,9 +75,11 @@ export async function discoverNames(
     away ? gap(plural(away, "1 server did not respond.", "{0} servers did not respond.")) : undefined,
     problem && gap(problem.what),
   );
-  const seen = state.scanned + parts.reduce((all, { scanned }) => all + scanned, 0);
-  // This is an estimate: if a table grows or shrinks meanwhile, SCAN returns some keys several times.
-  const scanned = of === undefined ? seen : gaps.length === 0 ? of : Math.min(seen, of);
+  const { seen, read: scanned, of } = countKeys(parts, state.scanned, gaps.length === 0);
+  const counts = [...Map.groupBy(parts, ({ server }) => server.database ?? "")].map(
+    ([database, own]) => [database, countKeys(own, state.shares?.[database] ?? 0, gaps.length === 0)] as const,
+  );
+  const shares = Object.fromEntries(counts.map(([database, share]) => [database, share.seen]));
   const progress = describeProgress(scanned, gaps.length ? of : undefined, away, parts);
   return {
     names: [...names.values()],
@@ -87,11 +87,21 @@ export async function discoverNames(
       read: scanned,
       ...(of === undefined ? {} : { of }),
       gaps,
+      databases: Object.fromEntries(counts.map(([database, share]) => [database, { read: share.read, of: share.of }])),
       text: problem ? joinSentences(progress, problem.what) : progress,
     },
     missing: servers.flatMap(([first]) => (first ? deniedAt(first) : [])),
-    ...(over ? {} : { cursor: JSON.stringify({ at, scanned: seen, failed: [...failed] } satisfies State) }),
+    ...(over ? {} : { cursor: JSON.stringify({ at, scanned: seen, shares, failed: [...failed] } satisfies State) }),
   };
+}
+
+/** @param before the keys that earlier steps have seen */
+function countKeys(parts: readonly Part[], before: number, isComplete: boolean) {
+  const isSized = parts.every(({ size }) => size !== undefined);
+  const of = isSized ? parts.reduce((all, { size = 0 }) => all + size, 0) : undefined;
+  const seen = parts.reduce((all, { scanned }) => all + scanned, before);
+  // This is an estimate: if a table grows or shrinks meanwhile, SCAN returns some keys several times.
+  return { seen, of, read: of === undefined ? seen : isComplete ? of : Math.min(seen, of) };
 }
 
 /** @param of the number of all keys, while some are not scanned yet */
