@@ -1,4 +1,5 @@
 // The secrets that their form gives away, wherever they stand. docs/contributing/performance.md says why no library does this.
+import { LINK_PURPOSES } from "./secret-names";
 
 /** Where a secret is in a text. */
 export type SecretRange = readonly [start: number, end: number];
@@ -73,15 +74,20 @@ const SIGNED_LINK =
   /((?:[?&;]|\\u0026)(?:x-(?:amz|goog|oss)-(?:signature|security-token)|signature|sig|hmac)=)[\w%+/=.~-]{16,}/gi;
 /** The webhooks of Slack, Discord and Teams have their token in the path. */
 const WEBHOOK = /(:\/\/(?:hooks\.[\w.-]{1,200}|[\w.-]{1,200}\/(?:api\/webhooks|webhookb2))\/)[\w/@-]+/g;
+/** Laravel keeps a session under its ID alone, beside cached values whose keys may be SHA-1 digests. */
+const LARAVEL_SESSION = /([_-]cache(?:_?:|[_-])|[_-]database[_-]|laravel:)(?![a-f\d]{40})[A-Za-z\d]{40,}/g;
+const LARAVEL_KEY = /(\bbase64:)(?:[A-Za-z\d+/]{43}=|[A-Za-z\d+/]{22}==)/g;
 const REDIS_SETTING = /(\b(?:requirepass|masterauth) +["']?)(?!(?:is|was|and|or|in|to)\b)[^\s"'\\]+/gi;
 
 const LOGIN_NAMES =
   "sess(?:ions?)?(?:[_.-]?(?:id|key))?|sessions\\.cache(?:d_db)?|(?<![a-z])sid|[cx]srf|refresh|tokens?|secrets?|api[_.-]?keys?|passw(?:or)?d";
 /** The words in the links of e-mails that log their reader in. */
 const LINK_NAMES = "(?<=/)(?:reset|verify|confirm|invite|activate|magic)[\\w-]{0,20}(?=[/?])";
+/** The same as the level of a key, or as the name of a link or code: `verify-email:`, `invite_code=`. */
+const LINK_KEYS = `(?:${LINK_PURPOSES}|log[_-]?in|sign[_-]?in)(?:[_.-]?(?:link|code)s?|(?:[_.-]?(?:e?mail|account|phone))?(?=:[^ ]))`;
 /** A name, up to two short levels as in `session:expires:`, and the candidate. `token-service-7d9f8b6c5d` is none. */
 const NAMED_ID = new RegExp(
-  `((?:${LOGIN_NAMES}|${LINK_NAMES})(?:\\\\*["']? ?[:=] ?\\\\*["']?|[/?](?!part-)|[_.-](?![a-z]{3,}[_.-])|(?<=cache|_db))(?:\\w{0,12}[:/=]){0,2}?)[\\w+%.-]{16,}=*`,
+  `((?:${LOGIN_NAMES}|${LINK_NAMES}|${LINK_KEYS})(?:\\\\*["']? ?[:=] ?\\\\*["']?|[/?](?!part-)|[_.-](?![a-z]{3,}[_.-])|(?<=cache|_db))(?:\\w{0,12}[:/=]){0,2}?)[\\w+%.-]{16,}=*`,
   "gi",
 );
 
@@ -123,6 +129,8 @@ const FORMS: readonly (readonly [form: RegExp, isSecret: (found: string) => bool
   [SIGNED_LINK, isAny],
   [WEBHOOK, isAny],
   [REDIS_SETTING, isAny],
+  [LARAVEL_SESSION, isRandomId],
+  [LARAVEL_KEY, isAny],
   [NAMED_ID, isRandomId],
   [CARD, isCardNumber],
 ];

@@ -46,13 +46,54 @@ export function isSecretName(name: string): boolean {
 const PERSONAL_SECRET =
   /(?:^| )(?:sid|j?sess(?:ion)? ?id|phpsessid|[cx]srf|cv[vc]|(?:card|cc) ?(?:number|num|no)|card ?(?:security|verification) ?code)$/;
 
-/** Like `isSecretName`, for the fields of stored data. */
-export const isSecretField = (name: string): boolean =>
-  isSecretName(name) || PERSONAL_SECRET.test(splitWords(name).join(" "));
+const KEY_USES =
+  "app|application|hmac|aes|cipher|crypto|decryption|shared|licen[cs]e|ssh|deploy|webhook|recovery|unseal";
+const CODE_USES = "recovery|backup|scratch|verification|reset|login|mfa|onetime";
+/** Further keys, and the codes and phrases that log a user in. */
+const KEY_OR_CODE = new RegExp(
+  `(?:^| )(?:(?:${KEY_USES}) ?keys?|(?:${CODE_USES}|one time) ?codes?|(?:seed|recovery) ?phrase|mnemonic)$`,
+);
+/** Phrases in which a secret's name means something else. Any other may be a secret: `secret_answer`, `cookie_jar`. */
+const HARMLESS_PHRASE =
+  /\b(?:secret santa|cookies? (?:consent|banner|notice)|(?:authori[sz]ation|token) (?:amount|currency|fee|price)$)/g;
 
-/** Occurs in the lower-case letters of each name that `isSecretField` accepts, as the source of a regular expression. */
-export const SECRET_STEM =
-  "pass|pw|secret|token|credential|authori|cookie|(?:api|access|private|signing|encryption|master|account|auth)key|jwt|otp|bearer|masterauth|sid|sess|[cx]srf|cv[vc]|card|ccn";
+/** Like `isSecretName`, for the fields of stored data. */
+export function isSecretField(name: string): boolean {
+  const words = splitWords(name).join(" ");
+  const rest = words.replace(HARMLESS_PHRASE, "");
+  return isSecretName(rest === words ? name : rest) || PERSONAL_SECRET.test(words) || KEY_OR_CODE.test(words);
+}
+
+/** Whether a secret's name may also be that of a product, so that a small number in it is a count: `cookie-jar`. */
+export function mayNameProduct(name: string): boolean {
+  const words = splitWords(name).join(" ");
+  const rest = words.replace(/\bcookies? /, "");
+  return rest !== words && !isSecretField(rest) && !/\b(?:value|val|id|code|pin|key|data)s?\b/.test(rest);
+}
+
+/** What the links and codes in e-mails that log their reader in are for, as the source of a regular expression. */
+export const LINK_PURPOSES =
+  "magic|(?<!p)reset|verify|verifications?|confirm(?:ations?)?|invit(?:es?|ations?)|activat(?:e|ions?)";
+
+const SESSION_WORD = /(?<!pos|ob|as)sess(?:ions?)?(?:ids?|keys?)?$|^sids$/;
+const LINK_WORD = new RegExp(`^(?:${LINK_PURPOSES})(?:links?)?$`);
+
+/** Whether a name is that of the ID of something other than a login: `cartId`. */
+export const namesOtherId = (name: string): boolean => /^[A-Za-z_]{1,30}(?:[a-z](?:Id|ID|Uuid)|_id|_uuid)$/.test(name);
+
+/** Whether the random IDs below a name are logins: `user_sessions`, `magic-link`. */
+export const namesLogins = (name: string): boolean =>
+  splitWords(name).some((word) => SESSION_WORD.test(word) || (LINK_WORD.test(word) && !namesOtherId(name)));
+
+/**
+ * Occurs in the lower-case letters of each name that `isSecretField` or `namesLogins` accepts, as the source of a
+ * regular expression.
+ */
+export const SECRET_STEM = [
+  "pass|pw|secret|token|credential|authori|cookie|jwt|otp|bearer|masterauth|sid|sess|[cx]srf|cv[vc]|card|ccn",
+  `(?:api|access|private|signing|encryption|master|account|auth|${KEY_USES})key|(?:${CODE_USES})code|phrase|mnemonic`,
+  "magic|reset|verif|confirm|invit|activat",
+].join("|");
 
 /** Fields that hold the ID of a login if their value looks random, and otherwise something harmless: `refresh: "30s"`. */
 export const mayNameLogin = (name: string): boolean => /^(?:refresh|sess|session|session_?key)$/i.test(name);

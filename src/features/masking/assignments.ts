@@ -1,5 +1,6 @@
 // Finds the values that follow a masked name in a text.
 import { MASKED, type Mask } from "./mask";
+import { findQueryTokenEnd, isSentence } from "./short-values";
 import type { Span } from "./spans";
 import { findBlockEnd, findBracketEnd, findStringEnd, matchAt, QUOTE } from "./value-end";
 
@@ -52,8 +53,9 @@ function findDelimitedEnd(text: string, start: number, isJson: boolean): number 
 /**
  * Finds what follows `name:`, `name=`, `name =>`, `name ->` and EDN's `:name`, and the block of Protobuf's `name {`.
  * A value without delimiters takes the rest of its line.
+ * @param isListed whether the user has masked a name, which then counts in a sentence too
  */
-export function findAssignments(text: string, mask: Names): readonly Span[] {
+export function findAssignments(text: string, mask: Names, isListed = mask.hides): readonly Span[] {
   const separators = /=>| ->|[:=：＝]| (?=\{)(?<=\w )|\s(?<=[\s{,]:[\w./-]{1,100}\s)(?! *=)/g;
   const spans: Span[] = [];
   /** the end of the last span */
@@ -62,6 +64,13 @@ export function findAssignments(text: string, mask: Names): readonly Span[] {
   for (let found = separators.exec(text); found; found = separators.exec(text)) {
     const { name, quote = "" } = readName(text, found.index, nameMin);
     if (!(quote && mask.hides(name)) && !hidesLastWords(name, mask)) continue;
+    if (
+      !quote &&
+      found.index >= done &&
+      isSentence(text, name, found.index) &&
+      !hidesLastWords(name, { hides: isListed })
+    )
+      continue;
     const after = separators.lastIndex;
     // The padding of Base64 has no value after it.
     if (found[0] === "=" && /^=?\r?\n?$/.test(text.slice(after, after + 4)) && /^[\w+/-]{20}/.test(text)) continue;
@@ -72,7 +81,8 @@ export function findAssignments(text: string, mask: Names): readonly Span[] {
       matchAt(AFTER_VALUE, text, delimited) !== undefined &&
       (quote !== "" || matchAt(QUOTE, text, start) !== undefined);
     const last = delimited ?? start;
-    const end = isExact ? last : last < done ? done : findBlockEnd(text, delimited ?? after);
+    const tokenEnd = quote ? undefined : findQueryTokenEnd(text, name, found.index);
+    const end = isExact ? last : (tokenEnd ?? (last < done ? done : findBlockEnd(text, delimited ?? after)));
     done = Math.max(done, end, delimited === undefined && start >= end ? findBlockEnd(text, start) : 0);
     const replacement = quote + MASKED + quote;
     spans.push({

@@ -26,7 +26,7 @@ const INTRODUCTION = /--|bearer|basic|masterauth/i;
 /** One pass of `maskText`. */
 export function replaceInText(text: string, mask: Mask, inspection: Inspection): string {
   if (mask.hidesAll) return inspection.hidden.hide(text);
-  if (PLAIN.test(text) && !INTRODUCTION.test(text)) return text;
+  if (PLAIN.test(text) && !INTRODUCTION.test(text) && !mask.holdsLogins) return text;
   // Binary formats such as Protobuf are often valid UTF-8.
   if (CONTROL.test(text)) return isQueueBinding(text, mask) ? text : WITHHELD;
   try {
@@ -87,7 +87,7 @@ function findSpans(
 function findNamedValues(text: string, mask: Mask): readonly Span[] {
   const members = [...listValueMembers(text, mask), ...(hasMaskedStatement(text, mask) ? [PARAMETERS_MEMBER] : [])];
   const names = { hides: (name: string) => mask.hides(name) || members.some((member) => member.test(name)) };
-  const values = findAssignments(text, names);
+  const values = findAssignments(text, names, (name) => mask.enterListed(name).hidesAll);
   const messages = members.length ? findQuotingMessages(text, values) : [];
   return mergeSpans([
     ...values,

@@ -53,8 +53,10 @@ function isAffected(value: Decoded, mask: Mask, inspection: Inspection): boolean
 }
 
 /** The pseudonym of a stored value that is masked as a whole. */
-export const hideWhole = (bytes: Uint8Array, mask: Mask, hidden: HiddenValues): string =>
-  hidden.hide(bytes, mask.reason === "secret");
+export function hideWhole(bytes: Uint8Array, mask: Mask, hidden: HiddenValues): string {
+  const written = mask.reason === "product" ? utf8(bytes) : undefined;
+  return written && mask.showsCount(written) ? written : hidden.hide(bytes, mask.reason !== "listed");
+}
 
 export const UNDECODED = text(
   "A value is withheld: it may contain a masked field that cannot be located. If it is binary, the user can add a decoding rule for it.",
@@ -110,7 +112,7 @@ class ValueMasker {
   constructor(private readonly inspection: Inspection) {}
 
   mask(value: Decoded, mask: Mask, depth: number): Decoded {
-    if (mask.hidesAll) return this.replace(value);
+    if (mask.hidesAll) return mask.showsCount(value) ? value : this.replace(value);
     if (isCardSized(value)) return findSecretForms(`${value}`).length ? this.replace(value) : value;
     if (value === null || value instanceof Decimal || (typeof value !== "object" && typeof value !== "string"))
       return value;
@@ -238,7 +240,8 @@ class ValueMasker {
           (name === "data" && map.get("type") === "Buffer" && this.hidesBytes(value, inner, "Buffer")) ||
           (typeof value === "string" && MESSAGE_MEMBER.test(name) && quoted.some((one) => value.includes(one))));
       const isSecret =
-        inner.reason === "secret" || (typeof value === "string" && mayNameLogin(name) && isRandomId(value));
+        (inner.hidesAll && inner.reason !== "listed" && !inner.showsCount(value)) ||
+        (typeof value === "string" && mayNameLogin(name) && isRandomId(value));
       const masked = isWithheld ? this.hide(WITHHELD) : isSecret ? this.maskSecret(value, mask, depth) : undefined;
       copy.set(this.mask(key, mask, depth), masked ?? this.mask(value, inner, depth));
     }

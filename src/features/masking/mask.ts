@@ -1,6 +1,13 @@
 import { getOrCreate } from "../../core/collections/group-by";
 import type { Decoding } from "../../core/contract/decoding";
-import { isSecretField, isSecretName, SECRET_STEM } from "../../core/secrets/secret-names";
+import {
+  isSecretField,
+  isSecretName,
+  mayNameProduct,
+  namesLogins,
+  namesOtherId,
+  SECRET_STEM,
+} from "../../core/secrets/secret-names";
 
 /** Stands for a masked value where it has no pseudonym. */
 export const MASKED = "[masked]";
@@ -56,6 +63,9 @@ const parseException = (written: string): Pattern =>
 /** Decodes bytes that were found inside a value, as a stored value would be. */
 export type DecodeEmbedded = (bytes: Uint8Array) => Promise<Decoding>;
 
+/** Why everything at a level is masked. "product": like "secret", but its name may also be that of something counted. */
+type Reason = "secret" | "product" | "listed";
+
 /** What the masks of one profile share. */
 interface MaskFamily {
   /** the masks by their patterns, so that equal ones are the same object */
@@ -104,11 +114,18 @@ export class Mask {
     private readonly patterns: readonly Pattern[],
     private readonly family: MaskFamily,
     /** why everything at this level is masked, if it is */
-    readonly reason?: "secret" | "listed",
+    readonly reason?: Reason,
+    /** true: the random IDs at this level are those of logins, as in the set `user:7:sessions` */
+    readonly holdsLogins = false,
   ) {}
 
   get hidesAll(): boolean {
     return this.reason !== undefined;
+  }
+
+  /** Whether a value is visible although `hidesAll` is true. */
+  showsCount(value: unknown): boolean {
+    return this.reason === "product" && typeof value !== "object" && /^-?\d{1,7}$/.test(`${value}`);
   }
 
   forItem(item: ItemFacts): Mask {
@@ -127,7 +144,7 @@ export class Mask {
 
   /** The mask for the value of a field. The name may be a path, or the name of a key or znode. */
   enter(name: string): Mask {
-    if (this.hidesAll) return this;
+    if (this.hidesAll) return this.reason === "product" ? this.hideAll("secret") : this;
     const known = this.inner.get(name);
     if (known) return known;
     const mask = this.computeInner(name);
@@ -164,13 +181,17 @@ export class Mask {
   }
 
   private computeInner(name: string, hidesSecrets = true): Mask {
-    if (this.ignores(name)) return this.shared;
+    const keepsLogins = this.holdsLogins && !namesOtherId(name);
+    if (this.ignores(name)) return keepsLogins === this.holdsLogins ? this.shared : this.level(this.patterns, false);
     const levels = name.split(LEVELS).filter((level, at) => level !== "" || at === 0);
     const parts = this.withoutExceptions(levels);
     const names = parts.map(normalize);
     // A name with dots may also be one name: `api.key`, `card.number`.
     const joined = parts.slice(1).map((part, at) => `${parts[at]} ${part}`);
-    const isSecret = parts.some(isSecretField) || joined.some((pair) => / keys?$/i.test(pair) && isSecretName(pair));
+    const secrets = [
+      ...parts.filter(isSecretField),
+      ...joined.filter((pair) => / keys?$/i.test(pair) && isSecretName(pair)),
+    ];
     const left = this.patterns.map((pattern) =>
       names.reduce((rest, own, at) => {
         // An exempt name still leads to the masked fields below it.
@@ -187,12 +208,19 @@ export class Mask {
       return [...names, ...joined.map(normalize)].some((one) => matchesName(pieces, one));
     });
     const isListed = isFlattened || left.some(({ length }) => length === 0);
-    const reason = isListed ? "listed" : isSecret && hidesSecrets ? "secret" : undefined;
-    if (reason) return getOrCreate(this.family.levels, reason, () => new Mask([], this.family, reason));
-    return left.every((rest, at) => rest === this.patterns[at]) ? this.shared : this.level(left);
+    if (isListed) return this.hideAll("listed");
+    if (secrets.length && hidesSecrets) return this.hideAll(secrets.every(mayNameProduct) ? "product" : "secret");
+    const holdsLogins = keepsLogins || (hidesSecrets && parts.some(namesLogins));
+    const isSame = holdsLogins === this.holdsLogins && left.every((rest, at) => rest === this.patterns[at]);
+    return isSame ? this.shared : this.level(left, holdsLogins);
   }
 
-  private level(patterns: readonly Pattern[]): Mask {
-    return getOrCreate(this.family.levels, JSON.stringify(patterns), () => new Mask(patterns, this.family));
+  private hideAll(reason: Reason): Mask {
+    return getOrCreate(this.family.levels, reason, () => new Mask([], this.family, reason));
+  }
+
+  private level(patterns: readonly Pattern[], holdsLogins = this.holdsLogins): Mask {
+    const id = JSON.stringify([patterns, holdsLogins]);
+    return getOrCreate(this.family.levels, id, () => new Mask(patterns, this.family, undefined, holdsLogins));
   }
 }

@@ -1,5 +1,5 @@
 // Secrets that are known by their shape, and values that error messages quote.
-import { findSecretForms } from "../../core/secrets/secret-forms";
+import { findSecretForms, isRandomId } from "../../core/secrets/secret-forms";
 import { PRIVATE_KEY_START } from "../../core/secrets/secret-names";
 import type { Mask } from "./mask";
 import { listMatches, maskSpan, type Span, withholdSpan } from "./spans";
@@ -65,8 +65,12 @@ const hasMaskedName = (names: string, mask: Mask): boolean =>
 const OPTION = /(?<![\w-])(--[\w-]{1,60}) +(?!--)(?=\S)/g;
 const BASIC_LOGIN = /\b(basic +)([a-z\d+/]{8,2000}={0,2})/gi;
 
+const ID = /[\w+/%.-]{16}[\w+/%.-]*=*/g;
+
 export function findPhrases(text: string, mask: Mask): readonly Span[] {
   const spans = [...findForms(text, mask)];
+  for (const { 0: id, index } of mask.holdsLogins ? listMatches(text, ID) : [])
+    if (isRandomId(id)) spans.push(maskSpan(index, index + id.length));
   for (const phrase of PHRASES)
     for (const { groups, indices } of listMatches(text, phrase)) {
       const { value, unnamed } = indices?.groups ?? {};
