@@ -1,7 +1,6 @@
 // Tells a server that is slow from one that is silent. Clients report the traffic of a request on its signal, and that
 // postpones the deadlines of all calls which wait for the request.
 
-import { performance } from "node:perf_hooks";
 import { getOrCreate } from "./collections/group-by";
 
 /** Whatever waits for a server. It is usually the signal of a call. */
@@ -10,8 +9,6 @@ type Waiter = object;
 interface Activity {
   /** When the server was last heard, in the time of `performance.now`. It lies ahead while a request is being sent. */
   at: number;
-  /** `measureWork` at that time */
-  workedMs: number;
   readonly followers: Activity[];
 }
 
@@ -31,34 +28,20 @@ const NO_BYTES: ByteCounts = { bytesRead: 0, bytesWritten: 0 };
 
 const activities = new WeakMap<Waiter, Activity>();
 
-const getActivity = (waiter: Waiter): Activity =>
-  getOrCreate(activities, waiter, () => ({ at: 0, workedMs: 0, followers: [] }));
+const getActivity = (waiter: Waiter): Activity => getOrCreate(activities, waiter, () => ({ at: 0, followers: [] }));
 
 /** When a server was last heard for this call, in the time of `performance.now`. It is 0 if none was. */
 export const getLastActivity = (signal: AbortSignal): number => activities.get(signal)?.at ?? 0;
 
-/**
- * The milliseconds in which this thread was busy, and so could neither send a request nor read a response. It is 0 if
- * the host runs the event loop itself and reports no idle time: then only `TimeSlice` tells work from silence.
- */
-export function measureWork(): number {
-  const { idle, active } = performance.eventLoopUtilization();
-  return idle > 0 ? active : 0;
-}
-
-/** `measureWork` when a server was last heard for this call. */
-export const getWorkAtLastActivity = (signal: AbortSignal): number => activities.get(signal)?.workedMs ?? 0;
-
 export function noteActivity(signal: AbortSignal, at = performance.now()): void {
-  spread(getActivity(signal), at, measureWork());
+  spread(getActivity(signal), at);
 }
 
-function spread(activity: Activity, at: number, workedMs: number): void {
+function spread(activity: Activity, at: number): void {
   // Two calls may follow each other.
   if (activity.at === at) return;
   activity.at = at;
-  activity.workedMs = workedMs;
-  for (const follower of activity.followers) spread(follower, at, workedMs);
+  for (const follower of activity.followers) spread(follower, at);
 }
 
 /** Counts the activity of `source` for `follower` too. Returns a function that ends this. */
@@ -72,7 +55,7 @@ export function shareActivity(source: Waiter, follower: Waiter): () => void {
 /** Like `AbortSignal.any`, which would hide the activity of the new signal from the call that `signal` belongs to. */
 export function combineSignals(signal: AbortSignal, ...others: readonly AbortSignal[]): AbortSignal {
   const combined = AbortSignal.any([signal, ...others]);
-  spread(getActivity(combined), getLastActivity(signal), getWorkAtLastActivity(signal));
+  getActivity(combined).at = getLastActivity(signal);
   shareActivity(combined, signal);
   return combined;
 }

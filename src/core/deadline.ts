@@ -1,13 +1,6 @@
 import { setMaxListeners } from "node:events";
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
-import {
-  getLastActivity,
-  getWorkAtLastActivity,
-  measureWork,
-  noteActivity,
-  SAMPLE_INTERVAL_MS,
-  shareActivity,
-} from "./activity";
+import { getLastActivity, noteActivity, SAMPLE_INTERVAL_MS, shareActivity } from "./activity";
 import { Failure, isFailure } from "./failure";
 import { duration, type Text, text } from "./text";
 import { INCREASE_TIMEOUT } from "./wording/advice";
@@ -21,7 +14,7 @@ const MAX_TIMER_ERROR_MS = 5;
 
 /**
  * Runs one call to a server with a deadline. It ends with its result, with a failure "timeout" after `ms` of silence
- * in which this thread was idle (see `activity.ts`), or with a failure "cancelled" when `signal` is aborted. The call gets a signal that is aborted
+ * (see `activity.ts`), or with a failure "cancelled" when `signal` is aborted. The call gets a signal that is aborted
  * in both cases and must then close its socket. The caller gets the failure at once, even if the call ignores the signal.
  *
  * @param what names what was waited for: `text("Redis at {0}", "localhost:6379")`
@@ -62,7 +55,6 @@ export function watchSilence(what: Text, ms: number, { graceMs = 0, spentMs = 0 
   return (stop, signal) => {
     const startedAt = performance.now() - spentMs;
     const endsAt = startedAt + ms * MAX_TIMEOUTS + graceMs;
-    const workedAtStart = measureWork();
     let timer: NodeJS.Timeout;
     let isAfterStall = false;
     const wait = (delay: number) => {
@@ -71,9 +63,7 @@ export function watchSilence(what: Text, ms: number, { graceMs = 0, spentMs = 0 
     const check = (dueAt: number) => {
       const now = performance.now();
       const silentAt = Math.max(startedAt, getLastActivity(signal)) + ms + graceMs;
-      // Our own work is not the server's silence. Short work is left out, so that nested deadlines keep their order.
-      const workedMs = measureWork() - Math.max(workedAtStart, getWorkAtLastActivity(signal));
-      const left = Math.min(silentAt + (workedMs < MIN_STALL_MS ? 0 : workedMs), endsAt) - now;
+      const left = Math.min(silentAt, endsAt) - now;
       isAfterStall = !isAfterStall && now - dueAt >= MIN_STALL_MS;
       if (isAfterStall) wait(MIN_STALL_MS);
       else if (left > MAX_TIMER_ERROR_MS) wait(Math.min(left, ms + graceMs));
