@@ -10,7 +10,11 @@ import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
 const DATABASE = "cluster://p/redis/0";
 const TOKEN = "0123456789abcdef0123456789abcdef";
 const HOLDER = "7f3c1a52-9d1e-4c56-8a0b-2f6e4d9b1c77:1";
-const CACHED = [...Array.from({ length: 50 }, (_, at) => [`page:${at}`, `cart:${at}`]).flat(), "block:7", "release:2"];
+const CACHED = [
+  ...Array.from({ length: 50 }, (_, at) => [`page:${at}`, `cart:${at}`]).flat(),
+  "block:7",
+  "release:2",
+].concat("rate:7");
 const LOCKS = ["job-lock:default:report", "lock:report", "locks:account:7", "orderLock:7", "scheduler:leader"];
 
 describe("a cache that evicts keys by their use", () => {
@@ -31,6 +35,7 @@ describe("a cache that evicts keys by their use", () => {
     await redis.config("SET", "maxmemory-policy", "allkeys-lru");
     for (const key of [...CACHED, ...LOCKS]) {
       if (/^cart|Lock/.test(key)) await redis.hset(key, HOLDER, "1");
+      else if (key === "rate:7") await redis.zadd(key, 1, TOKEN);
       else await redis.set(key, TOKEN);
       await makeIdle(key, 1_800_000);
     }

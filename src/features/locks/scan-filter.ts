@@ -19,7 +19,7 @@ import { MAX_OBJECT_LENGTH } from "./conventions/plain-lock";
  * Max time to live in milliseconds of a lock that is not named like one. Keys that live longer are sessions and caches.
  */
 const MAX_LOCK_TTL_MS = 3_600_000;
-const MAX_LENGTHS = { string: 256, hash: 100 };
+const MAX_LENGTHS = { string: 256, hash: 100, sortedSet: 100 };
 
 /** Libraries write 24 characters of base64, or at least 32 others. */
 const isTokenLength = (length: number): boolean => length === 24 || length >= 32;
@@ -78,7 +78,7 @@ export function scanFilter(patterns: readonly string[], seen?: SeenNames): ScanF
       return isNamedLikeLock(name) || hasLaravelPrefix(name) || isActiveList(name) ? undefined : MAX_LOCK_TTL_MS;
     },
     maxLength({ name, type, ttl }) {
-      if (type !== "string" && type !== "hash") return undefined;
+      if (type !== "string" && type !== "hash" && (type !== "sortedSet" || ttl === null)) return undefined;
       const text = binary(name);
       if (type === "string" && isLockName(text)) return MAX_OBJECT_LENGTH;
       if ((ttl !== null && ttl <= MAX_LOCK_TTL_MS) || isNamedLikeLock(text)) return MAX_LENGTHS[type];
@@ -106,7 +106,7 @@ function isLockShaped({ name, type, length, ttl }: ScannedKey): boolean {
       return length >= 1 && length <= MAX_LENGTHS.hash && (named || (ttl !== null && ttl <= MAX_LOCK_TTL_MS));
     case "sortedSet":
       // Symfony's locks always expire.
-      if (ttl !== null && length <= MAX_LENGTHS.hash && (named || ttl <= MAX_LOCK_TTL_MS)) return true;
+      if (ttl !== null && length <= MAX_LENGTHS.sortedSet && (named || ttl <= MAX_LOCK_TTL_MS)) return true;
       return identifyLock(text).by.length > 0;
     case "set":
       return identifyLock(text).by.length > 0;

@@ -96,7 +96,7 @@ describe("looking at locks", () => {
     const own = writer(server, 2);
     const writes = own.pipeline().set("name", "Ada Lovelace").set("page", "x".repeat(5_000)).hset("user", "f", "v");
     await writes.rpush("jobs", "a").sadd("tags", "a").zadd("scores", 1, "a").exec();
-    const ttls = { name: 0, user: 86_400_000, page: 600_000, jobs: 600_000, tags: 600_000, scores: 600_000 };
+    const ttls = { name: 0, user: 86_400_000, page: 600_000, jobs: 600_000, tags: 600_000, scores: 86_400_000 };
     for (const [key, ttl] of Object.entries(ttls))
       await own.call("RESTORE", key, ttl, await own.dumpBuffer(key), "REPLACE", "IDLETIME", 5_000);
     await own.set("order:7", "a".repeat(256), "PX", 600_000);
