@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import { Failure } from "../../../src/core/failure";
 import { verbatim } from "../../../src/core/text";
 import { openDirectory } from "../../../src/decoders/tables/directory";
-import { NEVER } from "../../support/session";
+import { NEVER, say } from "../../support/session";
 import { written } from "./files";
 import { LAKE_TABLES, lakeTable } from "./lake-tables";
 import { type Contents, explainRefusal, filesOf, findRefusal, scan } from "./memory-files";
@@ -165,7 +165,9 @@ describe("an Iceberg table", () => {
       const name = (version: number) => `metadata/${`${version}`.padStart(5, "0")}-${uuid}.metadata.json`;
       const contents: Contents = {};
       for (let version = first; version <= last; version++) {
-        const log = [version - 2, version - 1].map((one) => `{"metadata-file":"/data/${name(one)}"}`);
+        const log = [version - 2, version - 1].map(
+          (one) => `{"timestamp-ms":${updated + one},"metadata-file":"/data/${name(one)}"}`,
+        );
         contents[name(version)] = (version === last ? template : empty)
           .replace(/"table-uuid":"[^"]+"/, `"table-uuid":"${uuid}"`)
           .replace(/"last-updated-ms":\d+/, `"last-updated-ms":${updated + version}`)
@@ -189,9 +191,20 @@ describe("an Iceberg table", () => {
           ...listVersions(OLD, empty, 1_000, oldFirst, oldLast),
           ...listVersions(NEW, current, 2_000, newFirst, newLast),
         });
-        assert.deepEqual(found.rows, rows);
-        assert.match(found.warning, /^The folder has the metadata of more than one Iceberg table/);
+        assert.deepEqual([found.rows, found.warning], [rows, ""]);
+        const [remark = assert.fail()] = found.table.listRemarks?.() ?? [];
+        assert.match(say(remark.text), /metadata of an earlier Iceberg table/);
       });
+
+    it("is partial, with a way out, if both tables were changed in turns", async () => {
+      const found = await read({
+        ...data,
+        ...listVersions(OLD, empty, 2_002, 4, 6),
+        ...listVersions(NEW, current, 2_000, 7, 9),
+      });
+      assert.deepEqual(found.rows, rows);
+      assert.match(found.warning, /more than one Iceberg table.*through its catalog/);
+    });
 
     it("is not suspected in a history that is longer than the log", async () => {
       const found = await read({ ...data, ...listVersions(NEW, current, 2_000, 0, 90) });

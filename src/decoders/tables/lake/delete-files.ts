@@ -1,10 +1,8 @@
 // Reads Iceberg's position and equality delete files into indexes, which mark the deleted rows of a data file.
 
-import { hash } from "node:crypto";
 import { getOrCreate } from "../../../core/collections/group-by";
 import { text } from "../../../core/text";
 import type { Decoded } from "../../../core/values/decoded";
-import { decodedJson } from "../../../core/values/decoded-json";
 import { DecodeError } from "../../budget";
 import { openTable } from "../../open-table";
 import type { Table, TableFile } from "../../table";
@@ -12,6 +10,7 @@ import { type Files, skipReason } from "../directory/files";
 import type { CellSource } from "../directory/layout";
 import { resolveInside } from "../directory/paths";
 import { setBit } from "./deleted-rows";
+import { compileKey } from "./equality-key";
 import { missing } from "./metadata";
 import { bindFields } from "./schema-layout";
 import type { SchemaField } from "./snapshot";
@@ -146,9 +145,12 @@ export class PositionIndex implements DeleteIndex {
 /** The sequence number of the latest delete of each key. A row is deleted if its file is older. */
 export class EqualityIndex implements DeleteIndex {
   private readonly latest = new Map<unknown, number>();
+  private readonly toKey: (cells: readonly Decoded[]) => unknown;
 
   /** @param fields The compared columns. A struct has only its compared field. */
-  constructor(private readonly fields: readonly SchemaField[]) {}
+  constructor(private readonly fields: readonly SchemaField[]) {
+    this.toKey = compileKey(fields);
+  }
 
   bind(file: Table): readonly CellSource[] {
     const sources = bindFields(file, this.fields);
@@ -156,27 +158,13 @@ export class EqualityIndex implements DeleteIndex {
   }
 
   add(cells: readonly Decoded[], sequence: number): void {
-    const key = toKey(cells);
+    const key = this.toKey(cells);
     if (!this.latest.has(key)) this.latest.set(key, sequence);
   }
 
   async mark(bits: Uint8Array, file: Table, keys: TableFile["keys"], sequence: number, signal: AbortSignal) {
     await visitRows(file, bindFields(file, this.fields, keys), signal, (cells, row) => {
-      if ((this.latest.get(toKey(cells)) ?? -1) > sequence) setBit(bits, row);
+      if ((this.latest.get(this.toKey(cells)) ?? -1) > sequence) setBit(bits, row);
     });
   }
 }
-
-/** A longer key is replaced by its digest, which bounds the memory. */
-const MAX_KEY_LENGTH = 48;
-
-/** A value that is the same for equal cells, where null equals null. */
-function toKey(cells: readonly Decoded[]): unknown {
-  const first = toLeaf(cells[0] ?? null);
-  if (cells.length === 1 && typeof first === "number") return Object.is(first, -0) ? "-0" : first;
-  const written = decodedJson(cells.length === 1 ? first : cells.map(toLeaf));
-  return written.length > MAX_KEY_LENGTH ? hash("sha256", written, "base64") : written;
-}
-
-/** The field of a struct that is null counts as null. */
-const toLeaf = (cell: Decoded): Decoded => (cell instanceof Map ? toLeaf(cell.values().next().value ?? null) : cell);

@@ -28,6 +28,8 @@ export interface ChosenMetadata {
   readonly metadata: Decoded;
   /** Why another file may be the current one. */
   readonly doubt?: Text;
+  /** Says that the folder also has an earlier table, which certainly is not the current one. */
+  readonly remark?: Text;
 }
 
 /** The most files outside the history of the highest version that are compared with it. */
@@ -42,7 +44,7 @@ export async function chooseMetadata(request: SnapshotRequest): Promise<ChosenMe
   const all = await candidates(request);
   const [highest = missing("metadata.json")] = all;
   let chosen = await read(request, highest);
-  const uuid = readUuid(chosen.metadata);
+  const { metadata: ofHighest } = chosen;
   const known = new Set([highest.name, ...listHistory(chosen.metadata)]);
   const byVersion = Map.groupBy(all, ({ version }) => version);
   const isRepeated = ({ version }: Candidate) => (byVersion.get(version)?.length ?? 0) > 1;
@@ -54,7 +56,7 @@ export async function chooseMetadata(request: SnapshotRequest): Promise<ChosenMe
     ...numbered.toSorted((one, other) => (other.modified ?? 0) - (one.modified ?? 0)).slice(0, 1),
     ...numbered.filter((file) => isRepeated(file) || !byVersion.has(file.version + 1)),
   ];
-  let hasOtherTable = false;
+  const compared = [chosen];
   let rivals = 0;
   for (const file of suspects) {
     if (known.has(file.name) || rivals++ >= MAX_RIVALS) continue;
@@ -63,23 +65,53 @@ export async function chooseMetadata(request: SnapshotRequest): Promise<ChosenMe
     const rival = await read(request, file).catch(skipReason);
     if (!("metadata" in rival)) continue;
     for (const name of listHistory(rival.metadata)) known.add(name);
-    const own = readUuid(rival.metadata);
-    const isOther = own !== undefined && uuid !== undefined && own !== uuid;
-    hasOtherTable ||= isOther;
+    const isOther = isOtherTable(rival.metadata, ofHighest);
+    compared.push(rival);
     if ((isOther || isRepeated(file)) && updated(rival.metadata) > updated(chosen.metadata)) chosen = rival;
   }
-  if (hasOtherTable) return { ...chosen, doubt: explainTables(chosen.name) };
-  return chosen.name !== highest.name || isRepeated(highest) ? { ...chosen, doubt: explainFiles(chosen.name) } : chosen;
+  const { name, metadata } = chosen;
+  const others = compared.filter((one) => isOtherTable(one.metadata, metadata));
+  if (others.length === 0)
+    return name !== highest.name || isRepeated(highest) ? { ...chosen, doubt: explainFiles(name) } : chosen;
+  const began = findFirstUpdate(metadata);
+  if (rivals > MAX_RIVALS || others.some((one) => updated(one.metadata) >= began))
+    return { ...chosen, doubt: explainTables(name) };
+  const history = new Set([name, ...listHistory(metadata)]);
+  const hasTwin = compared.some(
+    (one) => !others.includes(one) && !history.has(one.name) && parseVersion(one.name) >= parseVersion(name),
+  );
+  return hasTwin ? { ...chosen, doubt: explainFiles(name) } : { ...chosen, remark: explainSuccessor(name) };
 }
 
 const explainFiles = (name: string): Text =>
-  text("Only the catalog knows which of several Iceberg metadata files is current. The newest is shown: {0}.", name);
+  text(
+    "Only the catalog knows which of several Iceberg metadata files is current. The newest is shown: {0}. To be sure, query the table through its catalog, as in Spark.",
+    name,
+  );
 
 const explainTables = (name: string): Text =>
   text(
-    "The folder has the metadata of more than one Iceberg table. The one that was changed last is shown: {0}.",
+    "The folder has the metadata of more than one Iceberg table. The one that was changed last is shown: {0}. To be sure, query the table through its catalog, as in Spark.",
     name,
   );
+
+const explainSuccessor = (name: string): Text =>
+  text("The folder also has the metadata of an earlier Iceberg table. Its successor is shown: {0}.", name);
+
+function isOtherTable(one: Decoded, other: Decoded): boolean {
+  const uuids = [one, other].map(readUuid);
+  return !uuids.includes(undefined) && uuids[0] !== uuids[1];
+}
+
+/** The time of the oldest version that a metadata file remembers. */
+const findFirstUpdate = (metadata: Decoded): number =>
+  listIn(metadata, "metadata-log").reduce<number>(
+    (first, entry) => Math.min(first, numberIn(entry, "timestamp-ms") ?? first),
+    updated(metadata),
+  );
+
+/** -1 for a name without a version. */
+const parseVersion = (name: string): number => Number(/^v?(\d+)(?:-[\da-f-]{36})?\./.exec(name)?.[1] ?? -1);
 
 const readUuid = (metadata: Decoded): string | undefined => stringIn(metadata, "table-uuid");
 
@@ -93,10 +125,13 @@ async function candidates({ files, root, signal }: SnapshotRequest): Promise<rea
   const folder = joinPath(root, "metadata");
   return (await files.list(folder, signal))
     .filter(isIcebergMetadata)
-    .map(({ name, size, modified }) => {
-      const [, version = -1] = /^v?(\d+)(?:-[\da-f-]{36})?\./.exec(name) ?? [];
-      return { name, size, modified, path: joinPath(folder, name), version: Number(version) };
-    })
+    .map(({ name, size, modified }) => ({
+      name,
+      size,
+      modified,
+      path: joinPath(folder, name),
+      version: parseVersion(name),
+    }))
     .sort((a, b) => b.version - a.version);
 }
 

@@ -41,7 +41,7 @@ const MANIFEST_FIELDS = ["manifest_path", "partition_spec_id", "sequence_number"
 
 /** The current snapshot of an Iceberg table's main branch. */
 export async function icebergSnapshot(request: SnapshotRequest): Promise<Snapshot> {
-  const { metadata, name, doubt } = await chooseMetadata(request);
+  const { metadata, name, doubt, remark } = await chooseMetadata(request);
   const version = numberIn(metadata, "format-version") ?? missing("format-version");
   if (version > MAX_FORMAT_VERSION) throw unsupportedFeatures([`format-version ${version}`]);
   const { fields, schema } = currentSchema(metadata);
@@ -66,7 +66,8 @@ export async function icebergSnapshot(request: SnapshotRequest): Promise<Snapsho
     operation: stringIn(member(snapshot, "summary"), "operation"),
     at: timeIn(snapshot, "timestamp-ms"),
   };
-  return { fields, schema, parts, facts, commit, gaps: [...warnings.map((why) => gap(why)), ...gaps] };
+  const remarks = remark && [{ text: remark }];
+  return { fields, schema, parts, facts, commit, remarks, gaps: [...warnings.map((why) => gap(why)), ...gaps] };
 }
 
 /** Undefined for a table that was never written to. */

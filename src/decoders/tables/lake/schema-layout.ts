@@ -5,6 +5,7 @@ import { decodedJson } from "../../../core/values/decoded-json";
 import { DecodeError } from "../../budget";
 import { findMember } from "../../struct-paths";
 import type { StoredField, Table } from "../../table";
+import { isoTimeOfDay } from "../../times";
 import type { CellSource, Convert, Layout, LeafSource } from "../directory/layout";
 import type { Part } from "../parts";
 import type { SchemaField, Snapshot } from "./snapshot";
@@ -107,6 +108,9 @@ function converter(field: SchemaField | undefined, stored: StoredField | undefin
       return mapConverter(inner(0), inner(1));
     case "uuid":
       return (value) => (value instanceof Uint8Array && value.length === 16 ? formatUuid(value) : value);
+    case "time":
+      // ORC has no such type, and stores microseconds.
+      return (value) => (typeof value === "number" ? isoTimeOfDay(value, 6) : value);
     case "double":
       // A float is shown with its fewest digits, which would be another double.
       return stored.type === "float" ? (value) => (typeof value === "number" ? Math.fround(value) : value) : unchanged;

@@ -14,7 +14,7 @@ import { Fields } from "./fields";
 import { OrcReader } from "./reader";
 import { type Decompress, damagedFooter, MAX_FOOTER_BYTES, unpackFooter } from "./streams";
 import type { StripeRange } from "./stripe";
-import { type OrcType, readType, typeText, withInner } from "./types";
+import { type OrcType, readAttribute, readType, typeText, withInner } from "./types";
 
 /** bytes at the end of a file that are read first: they hold the footer of most */
 const TAIL = 16 * 1024;
@@ -89,10 +89,15 @@ const WRITERS = ["Java", "C++", "Presto", "Go (scritchley)", "Trino", "CUDF"];
 
 const CALENDARS = { unknown: 0, julianGregorian: 1 } as const;
 
-/** The Java writer used the old calendar before the footer had a field for it. */
+/**
+ * The Java writer used the old calendar before the footer had a field for it. Iceberg always uses the new one, although
+ * its footers name the old.
+ */
 function isLegacyCalendar(footer: Fields): boolean {
   const calendar = footer.number(11);
-  return calendar === CALENDARS.unknown ? WRITERS[footer.number(9)] === "Java" : calendar === CALENDARS.julianGregorian;
+  const isNamed =
+    calendar === CALENDARS.unknown ? WRITERS[footer.number(9)] === "Java" : calendar === CALENDARS.julianGregorian;
+  return isNamed && !footer.messages(4).some((type) => readAttribute(type, "iceberg.id") !== undefined);
 }
 
 /** Spark names its version in `Footer.metadata`. */

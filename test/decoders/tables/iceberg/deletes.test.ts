@@ -22,6 +22,24 @@ describe("an Iceberg table with deletes", () => {
   for (let index = 0; index < 4; index++)
     it(`has the rows of Iceberg's reader: table ${index}`, () => assertSameRows(tables[index] as WrittenTable));
 
+  it("compares keys of each type across Parquet, Avro and ORC", async () => {
+    const [{ files, rows }] = (await readRecordedTables("iceberg-keys")) as [WrittenTable];
+    const found = await read(files);
+    const ids = found.rows.map(([id]) => [`${id}`]);
+    assert.deepEqual([ids.sort(), found.warning], [rows.toSorted(), ""]);
+  });
+
+  it("skips a file whose keys have another type than their column", async () => {
+    const [{ files }] = (await readRecordedTables("iceberg-keys")) as [WrittenTable];
+    const changed = Object.entries(files).map(([path, bytes]) => [
+      path,
+      path.endsWith(".json") ? `${bytes}`.replace(/"type" ?: ?"boolean"/, '"type":"date"') : bytes,
+    ]);
+    const found = await read(Object.fromEntries(changed));
+    assert.deepEqual(found.rows, []);
+    assert.match(found.warning, /A key is not stored as date/);
+  });
+
   it("shows no deleted row, whichever file is missing or cut", async () => {
     const outcomes = new Set<string>();
     for (const { files } of tables.slice(0, 2)) {

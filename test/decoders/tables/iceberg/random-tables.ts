@@ -1,4 +1,4 @@
-// Tables that Iceberg's Java library has written and read. `npx tsx random-tables.ts` records those of the gate anew.
+// Tables that Iceberg's Java library has written and read. `npx tsx random-tables.ts NAME` renews one of `RECORDINGS`.
 
 import { execFile } from "node:child_process";
 import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
@@ -30,16 +30,26 @@ const ICEBERG: Library = {
     "org.apache.hadoop:hadoop-client-runtime:3.4.3",
   ],
 };
-const RECORDED = join(__dirname, "../../vectors/iceberg-deletes.json.br");
+/** The tables of the gate, by the name of their file. */
+const RECORDINGS = {
+  "iceberg-deletes": () => writeRandomTables(1, 4, 14),
+  "iceberg-keys": () => writeTables("KeyTypes", 1, []),
+};
+type Recording = keyof typeof RECORDINGS;
+
+const locateRecording = (name: string): string => join(__dirname, `../../vectors/${name}.json.br`);
 
 /** Tables with even indexes begin in format version 2, and the others in 3. */
-export async function writeRandomTables(seed: number, count: number, steps: number): Promise<readonly WrittenTable[]> {
+export const writeRandomTables = (seed: number, count: number, steps: number): Promise<readonly WrittenTable[]> =>
+  writeTables("RandomTables", count, [seed, count, steps]);
+
+async function writeTables(main: string, count: number, options: readonly number[]): Promise<readonly WrittenTable[]> {
   const jars = await fetchLibrary(LIBS, ICEBERG);
   const classes = await compileJava(LIBS, { name: "random-iceberg", folder: __dirname, jars: [jars] });
   const top = await mkdtemp(join(tmpdir(), "iceberg-"));
   try {
-    const program = ["-cp", [join(jars, "*"), classes].join(delimiter), "org.apache.iceberg.data.RandomTables"];
-    await promisify(execFile)(countedJava(), [...QUICK_JVM, ...program, top, `${seed}`, `${count}`, `${steps}`]);
+    const program = ["-cp", [join(jars, "*"), classes].join(delimiter), `org.apache.iceberg.data.${main}`];
+    await promisify(execFile)(countedJava(), [...QUICK_JVM, ...program, top, ...options.map(String)]);
     return await Promise.all(Array.from({ length: count }, (_, index) => readTable(join(top, `table-${index}`))));
   } finally {
     await rm(top, { recursive: true });
@@ -55,17 +65,17 @@ async function readTable(folder: string): Promise<WrittenTable> {
   return { ...JSON.parse(await readFile(`${folder}.json`, "utf8")), files };
 }
 
-export async function readRecordedTables(): Promise<readonly WrittenTable[]> {
-  const json = brotliDecompressSync(await readFile(RECORDED)).toString();
+export async function readRecordedTables(name: Recording = "iceberg-deletes"): Promise<readonly WrittenTable[]> {
+  const json = brotliDecompressSync(await readFile(locateRecording(name))).toString();
   return JSON.parse(json, (name, value) => (name.includes("/") ? Buffer.from(value, "latin1") : value));
 }
 
-async function record(): Promise<void> {
-  const tables = (await writeRandomTables(1, 4, 14)).map(({ files, ...table }) => ({
+async function record(name: Recording): Promise<void> {
+  const tables = (await RECORDINGS[name]()).map(({ files, ...table }) => ({
     ...table,
     files: Object.fromEntries(Object.entries(files).map(([path, bytes]) => [path, bytes.toString("latin1")])),
   }));
-  await writeFile(RECORDED, brotliCompressSync(JSON.stringify(tables)));
+  await writeFile(locateRecording(name), brotliCompressSync(JSON.stringify(tables)));
 }
 
-if (require.main === module) void record();
+if (require.main === module) void record(process.argv[2] as Recording);
