@@ -46,8 +46,11 @@ export interface Column {
   readonly facts?: readonly Fact[];
 }
 
-/** How a quote is written within quotes: `""` as in RFC 4180, or `\"` as Spark does. */
-export type Escaping = "double" | "backslash";
+/**
+ * How a quote is written within quotes: `""` as in RFC 4180, or `\"` as Spark does. PHP doubles a quote
+ * unless it follows a backslash, which is part of the text.
+ */
+export type Escaping = "double" | "backslash" | "php";
 
 interface TextDialect {
   readonly delimiter?: string;

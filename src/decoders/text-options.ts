@@ -15,7 +15,7 @@ const QUOTES = new Map(Object.entries({ double: '"', single: "'", none: "" }));
 const EXAMPLES: Readonly<Record<OptionName, string>> = {
   delimiter: "comma, semicolon, tab, pipe, space, \\x01, '::'",
   quote: "double, single, none",
-  escape: "double, backslash",
+  escape: "double, backslash, php",
   header: "1, 2, none",
   encoding: "utf-8, gb18030, windows-1252, utf-16le",
   decimal: "point, comma",
@@ -72,6 +72,7 @@ const PARSERS: Readonly<Record<OptionName, (value: string) => TextOptions | unde
   },
   escape: (value) => {
     if (value === "backslash" || value === "\\") return { escaping: "backslash" };
+    if (value === "php") return { escaping: "php" };
     return value === "double" || value === '"' ? { escaping: "double" } : undefined;
   },
   header: (value) => {

@@ -1,6 +1,7 @@
 import type { Gap } from "../core/contract/coverage";
-import type { SearchQuery } from "../core/contract/search";
+import type { SearchQuery, TableRemark } from "../core/contract/search";
 import { gap } from "../core/coverage";
+import { closingQuotes, halfWidth } from "../core/input/punctuation";
 import { type Text, text } from "../core/text";
 import type { Table } from "../decoders/table";
 import type { CountQuery } from "../features/count/counter";
@@ -25,9 +26,11 @@ export function explainAssumptions(
 ): Text | undefined {
   const used = listUsedColumns(table, query, others);
   const remarks = table.listRemarks?.().filter(({ isGap }) => !isGap) ?? [];
-  const bySpelling = Map.groupBy(used.length > 0 ? listColumnNames(table) : [], foldName);
+  const usedNames = new Set(used.map(({ name }) => name));
+  const unused = used.length > 0 ? listColumnNames(table).filter((name) => !usedNames.has(name)) : [];
+  const bySpelling = Map.groupBy(unused, toSpelling);
   return joinHints([
-    ...used.map(({ name }) => explainNamesake(name, bySpelling.get(foldName(name)) ?? [])),
+    ...used.map(({ name }) => explainNamesake(name, bySpelling.get(toSpelling(name))?.[0])),
     ...used.map(explainDurationUnit),
     ...selectRemarks(remarks, used, table.decimal),
   ]);
@@ -40,27 +43,44 @@ export function listNumberGaps(table: RemarkedTable, query: Query, others: reado
 }
 
 /**
- * The gap of a query that has matched nothing, if it has letters that a wrong guess of the encoding would hide.
+ * The gap of a query with letters that a wrong guess of the encoding would hide. The guess is trusted only if it has
+ * given each of these letters, and something has matched. Call it after reading all rows.
  * @param typed Further texts and conditions, as of the editor's filter.
  */
 export function listEncodingGaps(
   table: RemarkedTable,
   { text: sought = "", expression = "", where = [] }: SearchQuery,
-  typed: readonly string[] = [],
+  typed: readonly string[] | undefined,
+  hasMatch: boolean,
 ): readonly Gap[] {
-  const encodings = table.listRemarks?.().flatMap(({ assumedEncoding }) => assumedEncoding ?? []) ?? [];
-  if (encodings.length === 0) return [];
+  const guesses = table.listRemarks?.().filter(({ assumedEncoding }) => assumedEncoding) ?? [];
+  if (guesses.length === 0) return [];
   // A column's name was typed as it is shown, so it is no reason for doubt.
   const names = listColumnNames(table).filter(isBeyondAscii);
-  const conditions = [expression, ...typed].map((input) => names.reduce((rest, name) => rest.replace(name, ""), input));
-  const values = where.map((one) => String("equals" in one ? one.equals : one.contains));
-  if (![sought, ...conditions, ...values].some(isBeyondAscii)) return [];
-  const why = text(
-    "Nothing matches in the assumed encoding {0}. If the text has another one, rows may be missing.",
-    encodings.join(", "),
+  const conditions = [expression, ...(typed ?? [])].map((input) =>
+    names.reduce((rest, name) => rest.replace(name, ""), input),
   );
+  const values = where.map((one) => String("equals" in one ? one.equals : one.contains));
+  const written = [sought, ...conditions, ...values].join("");
+  if (!isBeyondAscii(written)) return [];
+  // Full-width signs and quotes may be the syntax of a condition.
+  const letters = [...halfWidth(written)].filter((sign) => isBeyondAscii(sign) && !closingQuotes(sign));
+  const doubted = guesses.filter((guess) => !hasMatch || !letters.every((letter) => hasLetter(guess, letter)));
+  if (doubted.length === 0) return [];
+  const encodings = doubted.map(({ assumedEncoding }) => assumedEncoding).join(", ");
+  const why = hasMatch
+    ? text(
+        "Letters of the query were not found in the assumed encoding {0}. If the text has another one, the result may be wrong.",
+        encodings,
+      )
+    : text("Nothing matches in the assumed encoding {0}. If the text has another one, rows may be missing.", encodings);
   return [gap(why)];
 }
+
+const hasLetter = ({ letters }: TableRemark, letter: string): boolean =>
+  [letter, letter.toLowerCase(), letter.toUpperCase()].some((form) =>
+    form.split("").every((unit) => letters?.has(unit.charCodeAt(0))),
+  );
 
 const isBeyondAscii = (written: string): boolean => /\P{ASCII}/u.test(written);
 
@@ -90,11 +110,13 @@ function explainDurationUnit({ name, asNumber, type = "" }: TypedColumn): Text |
   return unit === undefined ? undefined : text("The durations in “{0}” are numbers in the unit {1}.", name, unit);
 }
 
+/** A separator between digits counts: `c1_10` is not `c11_0`. */
+const toSpelling = (name: string): string => foldName(name.replace(/(?<=\d)[\s_-]+(?=\d)/g, "."));
+
 /**
  * Points out a column with nearly the same name. Files and JSON lines may spell one column in several ways, which Spark
  * and Hive take for the same.
  */
-function explainNamesake(name: string, spellings: readonly string[]): Text | undefined {
-  const other = spellings.find((one) => one !== name);
+function explainNamesake(name: string, other: string | undefined): Text | undefined {
   return other === undefined ? undefined : text("“{0}” does not include the separate column “{1}”.", name, other);
 }

@@ -353,6 +353,30 @@ describe("a file that is not Unicode", () => {
     assert.equal((await count(files, { expression: "city = Praha" })).warning, "");
   });
 
+  it("is partial if the guess has not given a letter of the query, whatever matches", async () => {
+    const utf8 = "id,name,city\n0,Ada Lee,Plzeò\n";
+    for (const files of [{ "a.csv": CZECH }, { "a.csv": utf8, "b.csv": CZECH }] as Contents[])
+      for (const expression of ["city != Plzeò", "city = Plzeò or city = Brno"])
+        assert.match((await count(files, { expression })).warning, /^Letters of the query were not found/);
+    for (const expression of ["city != Plzeň", "city ＝ “Plzeň”", "city contains PLZEŇ"])
+      assert.equal((await count({ "a.csv": CZECH }, { expression })).warning, "");
+  });
+
+  it("is the usual code page at a near tie", async () => {
+    const bytes = Buffer.from("id;city\n0;Tromsø\n1;Bodø\n2;Ålesund\n3;Oslo\n", "latin1");
+    assert.match((await count({ "a.csv": bytes })).hint, /encoding windows-1252/);
+  });
+
+  for (const encoding of ["latin1", "utf8"] as const)
+    it(`is chosen by the first bytes beyond ASCII, however late: ${encoding}`, async () => {
+      const content = `id,city\n${"1,Berlin\n".repeat(40_000)}${"2,München\n3,Köln\n".repeat(20_000)}`;
+      const { total, hint, warning } = await count(
+        { "a.csv": Buffer.from(content, encoding) },
+        { expression: "city = Köln" },
+      );
+      assert.deepEqual([total, warning, /windows-1252/.test(hint)], [20_000, "", encoding === "latin1"]);
+    });
+
   it("is partial although a count without fields always has a group", async () => {
     const counter = new Counter({ by: [] }, { expression: "city = Plzeò" });
     counter.groups.add([], 0);

@@ -407,7 +407,7 @@ export interface ProjectedValue {
  */
 export type ValueShape = "collection" | "padded" | "padded-comma";
 
-/** What was assumed about a table, or is odd in it. It never contains a cell, so it needs no mask. */
+/** What was assumed about a table, or is odd in it. Its text never contains a cell, so it needs no mask. */
 export interface TableRemark {
   readonly text: Text;
   /** The name of a column, if the remark matters only where that column is read as numbers. */
@@ -418,6 +418,8 @@ export interface TableRemark {
   readonly timesIn?: string;
   /** The encoding, if the remark says that it is a guess. */
   readonly assumedEncoding?: string;
+  /** The UTF-16 code units beyond ASCII that were read in that encoding. A masked table has none. */
+  readonly letters?: ReadonlySet<number>;
 }
 
 /** The compiled conditions of a search. `compileFilter` in src/features/search makes it; a source only calls it. */

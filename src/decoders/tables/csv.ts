@@ -9,7 +9,7 @@ import { type ByteSource, type Column, type Row, rowPage, type Table, type TextO
 import { suggestCsv } from "../text-options";
 import { EscapeTracker, lookAheadForEscaping } from "./text/csv-escapes";
 import { type CsvLayout, detectLayout } from "./text/csv-layout";
-import { type Marks, splitRecord } from "./text/csv-records";
+import { splitRecord } from "./text/csv-records";
 import { CsvRemarks } from "./text/csv-remarks";
 import { isScannable, scanCsv } from "./text/csv-scan";
 import { confirmLayout } from "./text/csv-sibling";
@@ -31,19 +31,21 @@ export async function openCsv(
 ): Promise<Table> {
   const file = await openText(source, options, signal);
   const sampled = confirmLayout(file, options, name) ?? detectLayout(file, options, name);
-  const escaping = await lookAheadForEscaping(file, sampled.begin, sampled.marks, signal);
+  const escaping = options.escaping
+    ? undefined
+    : await lookAheadForEscaping(file, sampled.begin, sampled.marks, signal);
   const layout = escaping ? detectLayout(file, { ...options, escaping, quote: sampled.marks.quote }, name) : sampled;
   let columns = buildColumns(layout, layout.maxWidth);
   const isBlank = createBlankTest(layout.marks.delimiter);
   const remarks = new CsvRemarks(layout, options);
-  const escapes = new EscapeTracker(layout.marks, options);
+  const escapes = new EscapeTracker(layout.marks, options, file.sample.subarray(layout.begin));
   const { findEnd } = escapes;
   const records = new TextRows(file, layout.begin, {
     findEnd,
     isFiller: isBlank,
     toRow: (record, warn) => {
       escapes.inspectRecord(record);
-      const row = parseRow(withoutBreak(record, isBlank), escapes.marks, layout, warn);
+      const row = parseRow(withoutBreak(record, isBlank), escapes, layout, warn);
       remarks.checkMerged(row, warn);
       if (row.length > columns.length) columns = buildColumns(layout, row.length);
       return row;
@@ -77,7 +79,7 @@ export async function openCsv(
     },
     textOptions: { ...options, detected: layout.detected },
     decimal: layout.numbers.decimal,
-    listRemarks: () => [...listEncodingRemarks("csv", options, file.encoding), ...remarks.list(columns)],
+    listRemarks: () => [...listEncodingRemarks("csv", options, file), ...remarks.list(columns)],
     facts: [],
     rows: async (first, limit, stop, only) => {
       const { rows, end, coverage } = await records.rows(first + skip, limit, stop, only);
@@ -90,13 +92,15 @@ export async function openCsv(
 }
 
 /** The cells of a record as text, or as bytes if they are not valid text. */
-function parseRow(record: Buffer, marks: Marks, layout: CsvLayout, warn: (why: Text) => void): Row {
+function parseRow(record: Buffer, escapes: EscapeTracker, layout: CsvLayout, warn: (why: Text) => void): Row {
+  const { marks } = escapes;
   const isText = isUtf8(record);
   // In Latin-1, each character stands for one byte.
-  const { cells, malformed, isOpen } = isText
+  const { cells, malformed, hasDoubled, isOpen } = isText
     ? splitRecord(record.toString(), marks)
     : splitRecord(record.toString("latin1"), { ...marks, delimiter: Buffer.from(marks.delimiter).toString("latin1") });
   if (malformed > 0 || isOpen) warn(BAD_QUOTES);
+  if (hasDoubled && escapes.doubtsDoubled) warn(escapes.explainDoubled());
   const row = isText ? cells : cells.map((cell) => cell && textOrBytes(Buffer.from(cell, "latin1")));
   if (marks.delimiter !== HIVE_DELIMITER) return row;
   return row.map((cell, at) => (typeof cell === "string" ? hiveValue(cell, layout.types[at]) : cell));

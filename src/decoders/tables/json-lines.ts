@@ -51,10 +51,7 @@ export async function openJsonLines(
       return records.total;
     },
     textOptions: { encoding: options.encoding, detected: { encoding: file.encoding } },
-    listRemarks: () => [
-      ...listEncodingRemarks("jsonl", { encoding: options.encoding }, file.encoding),
-      ...odd.listRemarks(),
-    ],
+    listRemarks: () => [...listEncodingRemarks("jsonl", { encoding: options.encoding }, file), ...odd.listRemarks()],
     facts: [],
     rows: async (...asked) => {
       const page = await records.rows(...asked);

@@ -76,7 +76,7 @@ export async function exportTable(
     }
     const sorted = sort ? [{ name: table.columns[column]?.name ?? "", asNumber: "" }] : [];
     report(listNumberGaps(table, {}, [...(filter.used ?? []), ...sorted]));
-    if (lines.rows === 0) report(listEncodingGaps(table, {}, filter.typed));
+    report(listEncodingGaps(table, {}, filter.typed, lines.rows > 0));
   }
   await writeWhole(path, formatAll, () => lines.lacksColumns, signal);
   const problem = coverageWarning(coverageOf(lines.rows, ...gaps));

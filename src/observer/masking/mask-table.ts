@@ -43,7 +43,8 @@ export function maskTable(table: Table, mask: Mask): Table {
     schema: table.schema,
     facts: [],
     decimal: table.decimal,
-    listRemarks: table.listRemarks?.bind(table),
+    // The letters include those of masked cells.
+    listRemarks: () => table.listRemarks?.().map(({ letters: _, ...remark }) => remark) ?? [],
     get columns() {
       const masked = listMaskedColumns(table, mask);
       // The types of a text format are inferred from its values.

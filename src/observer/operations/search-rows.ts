@@ -142,7 +142,7 @@ export async function searchRows<Link>(
   const hasHits = hits.length > 0 || hadHits(earlier, position);
   if (unfinished.length) paused.set(owner, { key: toKey(searched), table, gaps, hasHits, open });
   else paused.delete(owner);
-  if (!hasHits && !unfinished.length) gaps = [...listEncodingGaps(table, conditions, open.filter.typed), ...gaps];
+  if (!unfinished.length) gaps = [...listEncodingGaps(table, conditions, open.filter.typed, hasHits), ...gaps];
   const of = total === undefined ? {} : { of: total };
   const coverage = { ...coverageOf(searched, ...listNumberGaps(table, conditions), ...gaps, ...unfinished), ...of };
   const result = {

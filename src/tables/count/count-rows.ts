@@ -85,7 +85,7 @@ export async function countRows(
     await explainTotalRow(table, counter, coverage.read, signal),
   ]);
   if (hint) onHint?.(hint);
-  const unmatched = counter.groups.isEmpty ? listEncodingGaps(table, query, filter.typed) : [];
+  const unmatched = listEncodingGaps(table, query, filter.typed, !counter.groups.isEmpty);
   const gaps = mergeGaps([...listNumberGaps(table, query, filter.used), ...unmatched, ...coverage.gaps]);
   return { ...coverage, gaps, ...(table.isNarrowed && { isNarrowed: true }) };
 }

@@ -106,6 +106,7 @@ function planLakeRead(
 function listCsvOptions(listed: ListedTable): SparkRead["options"] {
   const { delimiter = ",", quote, escaping, hasHeader, headerLine = 1 } = { ...listed.table.textOptions?.detected };
   if (delimiter === "\u0001") throw refuseTable(text("The table is in the text format of Hive."));
+  if (escaping === "php") throw refuseTable(text("The table escapes its quotes as PHP does."));
   if (headerLine > 1) throw refuseTable(text("The table has lines above its header."));
   return {
     sep: delimiter.replaceAll("\\", "\\\\"),

@@ -35,8 +35,8 @@ const toNarrowed = ({ total: _, rows, ...progress }: SearchProgress): SearchProg
 /** The search of a table editor, which the user can continue. */
 export class RowSearch {
   private undecided: { readonly rows: number; readonly why: Text } | undefined;
-  /** False once the search has ended without a match. */
-  private hasMatch: boolean | undefined;
+  private hasMatch = false;
+  private isDone = false;
   /** how many sorted rows were found so far, and the last of them */
   private sorted: { readonly rows: number; readonly last?: Ranked } = { rows: 0 };
 
@@ -64,7 +64,7 @@ export class RowSearch {
     return joinHints([
       filter.hint && text("Searched as text. {0}", filter.hint),
       filter.explain?.(),
-      ...(this.hasMatch !== false ? [] : listEncodingGaps(table, {}, filter.typed)).map(({ why }) => why),
+      ...(this.isDone ? listEncodingGaps(table, {}, filter.typed, this.hasMatch) : []).map(({ why }) => why),
       ...listNumberGaps(table, {}, used).map(({ why }) => why),
       explainAssumptions({ columns: table.columns, decimal: table.decimal, listRemarks }, {}, used),
     ]);
@@ -99,7 +99,8 @@ export class RowSearch {
         if (signal.aborted) return;
         const { rows, searched, state, total, matched, undecided } = step;
         reached = searched;
-        if (rows.length > 0 || state === "done") this.hasMatch ||= rows.length > 0;
+        this.hasMatch ||= rows.length > 0;
+        this.isDone ||= state === "done";
         if (undecided) this.undecided = { ...undecided, rows: (this.undecided?.rows ?? 0) + undecided.rows };
         if (step.last) this.sorted = { rows: kept + rows.length, last: step.last };
         this.gaps.addSearched(step.gaps, step.isConsumed);

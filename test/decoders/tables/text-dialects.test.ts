@@ -100,8 +100,35 @@ describe("text tables", () => {
     });
   });
 
+  describe("from PHP's fputcsv", () => {
+    // The lines are those of PHP, and the cells those of its fgetcsv.
+    const JSON_LINE = '2,"{""a"": ""27\\" x\\\\y""}",z\n';
+    const JSON_CELL = '{"a": "27\\" x\\\\y"}';
+    const INCHES = '3,"27\\" x",z\n';
+    const DOUBLED = '4,"say ""hi""",z\n';
+
+    for (const [where, content, first, cells] of [
+      ["in one cell", `n,text,more\n${JSON_LINE}`, 0, [JSON_CELL]],
+      ["in two rows", `n,text,more\n${INCHES}${DOUBLED}`, 0, ['27\\" x', 'say "hi"']],
+      ["behind the sample", FILLER + JSON_LINE, 8_000, [JSON_CELL]],
+    ] as const)
+      it(`keeps the backslash if both escapes occur ${where}`, async () => {
+        const { rows, warning } = await contentOf(await open(content), first);
+        assert.deepEqual([rows.map((row) => row[1]), warning], [cells, ""]);
+      });
+
+    it("names the cause if a doubled quote comes too late", async () => {
+      const content = FILLER.replace("\n", `\n${INCHES}`) + DOUBLED + "5,filler,z\n".repeat(9);
+      assert.match((await countTable(await open(content))).warning, /csv\(escape=php\)/);
+      assert.equal((await read(content, "csv(escape=php)")).rows[0]?.[1], '27\\" x');
+    });
+  });
+
   it("warns of invalid bytes and unclosed quotes", async () => {
-    assert.match((await contentOf(await open(latin1(`${FILLER}2,\xe9,z\n`)), 8_000)).warning, /not valid UTF-8/);
+    assert.match(
+      (await contentOf(await open(latin1(`${FILLER.replace("z", "\xc3\xa9")}2,\xe9,z\n`)), 8_000)).warning,
+      /not valid UTF-8/,
+    );
     assert.match((await contentOf(await open(`${FILLER}2,"a,z\n3,b,z\n`), 8_000)).warning, /quotes are not closed/);
     assert.match((await read(latin1("n,s\n1,\xff\n"), "gb18030 > csv")).warning, /not valid GB18030/);
   });

@@ -20,14 +20,14 @@ export const listFileRemarks = (table: Table, path: string): readonly TableRemar
 export class FileRemarks {
   private readonly byPath = new Map<string, readonly TableRemark[]>();
   private readonly byColumn = new Map<string, TableRemark>();
-  private readonly byEncoding = new Map<string, TableRemark>();
+  private readonly byEncoding = new Map<string, TableRemark & { readonly letters: Set<number> }>();
   /** The gaps, by column and path. */
   private readonly misread = new Map<string, Map<string, TableRemark>>();
 
   collect(table: Table, path: string): void {
     const own: TableRemark[] = [];
     for (const remark of listFileRemarks(table, path)) {
-      if (remark.assumedEncoding !== undefined) this.byEncoding.set(remark.assumedEncoding, remark);
+      if (remark.assumedEncoding !== undefined) this.addEncoding(remark.assumedEncoding, remark);
       else if (remark.timesIn !== undefined) this.byColumn.set(remark.timesIn, remark);
       else if (remark.numbersIn === undefined) own.push(remark);
       else if (!remark.isGap) this.byColumn.set(remark.numbersIn, remark);
@@ -37,6 +37,11 @@ export class FileRemarks {
       }
     }
     if (own.length > 0 && (this.byPath.size < MAX_FILES || this.byPath.has(path))) this.byPath.set(path, own);
+  }
+
+  private addEncoding(encoding: string, remark: TableRemark): void {
+    const { letters } = getOrCreate(this.byEncoding, encoding, () => ({ ...remark, letters: new Set<number>() }));
+    for (const letter of remark.letters ?? []) letters.add(letter);
   }
 
   list(): readonly TableRemark[] {

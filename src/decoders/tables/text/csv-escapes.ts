@@ -1,8 +1,9 @@
 // A file escapes its quotes in one way: `""` as in RFC 4180, or `\"` and `\\` as Spark does. The first record that
-// proves the way may be anywhere in the file. Without one, RFC 4180 holds.
+// proves the way may be anywhere in the file. Without one, RFC 4180 holds. Spark never doubles a quote, so a file
+// with both ways is from PHP's `fputcsv`.
 
 import { Failure } from "../../../core/failure";
-import { text } from "../../../core/text";
+import { type Text, text } from "../../../core/text";
 import { readAs } from "../../../core/wording/advice";
 import type { Escaping, TextOptions } from "../../table";
 import { suggestCsv } from "../../text-options";
@@ -16,13 +17,34 @@ const MAX_LOOK_AHEAD_BYTES = 8 * 1024 * 1024;
 
 const isOpen = ({ quote, escaping }: Marks): boolean => quote !== "" && escaping === undefined;
 
-/** The escaping that the start of a file proves, if its marks leave that open. */
+/** The escaping that the start of a file proves, if its detected marks leave that open or overlook PHP. */
 export async function lookAheadForEscaping(file: TextFile, begin: number, marks: Marks, signal: AbortSignal) {
-  if (!isOpen(marks) || !file.sample.includes(BACKSLASH)) return undefined;
-  const proved = findProof(file.sample, begin, marks, file.isWhole);
-  if (proved || file.isWhole || !file.sample.includes("\\\\") || !file.sample.includes(marks.quote)) return proved;
+  const { sample, isWhole } = file;
+  if (marks.escaping === "backslash") return hasDoubledQuotes(sample, begin, marks) ? "php" : undefined;
+  if (!isOpen(marks) || !sample.includes(BACKSLASH)) return undefined;
+  const prove = (bytes: Buffer, isLast: boolean) => {
+    const proved = findProof(bytes, begin, marks, isLast);
+    return proved === "backslash" && hasDoubledQuotes(bytes, begin, marks) ? "php" : proved;
+  };
+  const proved = prove(sample, isWhole);
+  if (proved || isWhole || !sample.includes("\\\\") || !sample.includes(marks.quote)) return proved;
   const bytes = await file.source.read(0, MAX_LOOK_AHEAD_BYTES, signal).catch(ignoreDamage);
-  return bytes && findProof(Buffer.from(bytes), begin, marks, bytes.length < MAX_LOOK_AHEAD_BYTES);
+  return bytes && prove(Buffer.from(bytes), bytes.length < MAX_LOOK_AHEAD_BYTES);
+}
+
+/** Whether records that escape with backslashes also double a quote. */
+function hasDoubledQuotes(bytes: Buffer, begin: number, given: Marks): boolean {
+  if (given.quote === "") return false;
+  const marks: Marks = { ...given, escaping: "backslash" };
+  const findEnd = endOfRecord(marks);
+  const nextPair = finder(marks.quote.repeat(2));
+  for (let from = begin; nextPair(bytes, from) < bytes.length;) {
+    const found = findEnd(bytes, from);
+    const end = found < 0 ? bytes.length : found;
+    if (nextPair(bytes, from) < end && splitRecord(bytes.toString("utf8", from, end), marks).hasDoubled) return true;
+    from = end;
+  }
+  return false;
 }
 
 /** @param isLast True if the last line needs no line break. */
@@ -67,14 +89,28 @@ export class EscapeTracker {
   constructor(
     public marks: Marks,
     private readonly options: TextOptions,
+    /** The first records of the file. */
+    private readonly sample: Buffer,
   ) {
     this.findOwnEnd = endOfRecord(marks);
+  }
+
+  /** True if backslashes were detected, which a doubled quote would call into question. */
+  get doubtsDoubled(): boolean {
+    return this.marks.escaping === "backslash" && this.options.escaping === undefined;
+  }
+
+  explainDoubled(): Text {
+    return text(
+      "Quotes are both doubled and escaped with a backslash, so backslashes may be lost. If PHP wrote the file, {0}.",
+      readAs(suggestCsv(this.options, { escape: "php" })),
+    );
   }
 
   /** What a scan must pass to `findEnd`. */
   listSpecial(): readonly (number | string)[] {
     const { escaping, quote } = this.marks;
-    if (!isOpen(this.marks)) return escaping === "backslash" ? [BACKSLASH] : [];
+    if (!isOpen(this.marks)) return escaping === "backslash" || escaping === "php" ? [BACKSLASH] : [];
     return this.isBound ? [`\\${quote}`] : [`\\${quote}`, "\\\\"];
   }
 
@@ -99,6 +135,8 @@ export class EscapeTracker {
       this.isBound = !proved;
     }
     if (!proved) return;
+    if (proved === "backslash" && [this.sample, bytes].some((one) => hasDoubledQuotes(one, 0, this.marks)))
+      proved = "php";
     if (proved === "backslash" && this.isBound) throw this.explainLateProof();
     this.marks = { ...this.marks, escaping: proved };
     this.findOwnEnd = endOfRecord(this.marks);

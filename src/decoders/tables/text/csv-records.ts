@@ -22,6 +22,8 @@ export interface Cells {
   readonly malformed: number;
   /** unquoted cells that contain a quote */
   readonly stray: number;
+  /** true: a quoted cell contains a doubled quote */
+  readonly hasDoubled: boolean;
   /** true: the last quote is not closed */
   readonly isOpen: boolean;
 }
@@ -49,7 +51,7 @@ function endOfQuoted(marks: Marks, escaping: Escaping): FindEnd {
   };
   const closing = (bytes: Buffer, from: number): number => {
     for (let at = nextQuote(bytes, from); at < bytes.length; at = nextQuote(bytes, at + 1)) {
-      if (escaping === "backslash" && isEscaped(bytes, at)) continue;
+      if (escaping !== "double" && isEscaped(bytes, at)) continue;
       if (bytes[at + 1] !== quote) return at;
       at++;
     }
@@ -100,7 +102,7 @@ export function splitRecord(record: string, marks: Marks): Cells {
       ? splitEscaped(record, delimiter)
       : record.split(delimiter, MAX_CELLS + 1).map(orNull);
   checkWidth(cells);
-  return { cells, quoted: 0, malformed: 0, stray: 0, isOpen: false };
+  return { cells, quoted: 0, malformed: 0, stray: 0, hasDoubled: false, isOpen: false };
 }
 
 export const orNull = (cell: string): string | null => (cell === "\\N" ? null : cell);
@@ -111,7 +113,7 @@ function checkWidth({ length }: readonly unknown[]): void {
 
 function splitQuoted(record: string, { delimiter, quote }: Marks, escaping: Escaping): Cells {
   const cells: (string | null)[] = [];
-  const result = { cells, quoted: 0, malformed: 0, stray: 0, isOpen: false };
+  const result = { cells, quoted: 0, malformed: 0, stray: 0, hasDoubled: false, isOpen: false };
   for (let at = 0; at <= record.length;) {
     const inner = record[at] === quote ? unquote(record, at, escaping) : undefined;
     const found = record.indexOf(delimiter, inner?.end ?? at);
@@ -119,6 +121,7 @@ function splitQuoted(record: string, { delimiter, quote }: Marks, escaping: Esca
     const rest = record.slice(inner?.end ?? at, end);
     if (inner) {
       result.quoted++;
+      result.hasDoubled ||= inner.hasDoubled;
       result.isOpen = inner.end > record.length;
       if (rest.trim() !== "") result.malformed++;
     } else if (rest.includes(quote)) result.stray++;
@@ -130,21 +133,28 @@ function splitQuoted(record: string, { delimiter, quote }: Marks, escaping: Esca
 }
 
 /** The content of the quotes that open at `open`, and the offset after them. */
-function unquote(record: string, open: number, escaping: Escaping): { content: string; end: number } {
+function unquote(
+  record: string,
+  open: number,
+  escaping: Escaping,
+): { content: string; end: number; hasDoubled: boolean } {
   const quote = record.charCodeAt(open);
   let content = "";
   let from = open + 1;
   let at = from;
+  let hasDoubled = false;
   for (; at < record.length; at++) {
     const code = record.charCodeAt(at);
     if (code !== quote && (code !== BACKSLASH || escaping === "double")) continue;
     const next = record.charCodeAt(at + 1);
-    if (next === quote || next === code) {
+    if (code === BACKSLASH && escaping === "php") at++;
+    else if (next === quote || next === code) {
+      hasDoubled ||= code === quote;
       content += record.slice(from, at);
       from = ++at;
     } else if (code === quote) break;
   }
-  return { content: content + record.slice(from, at), end: at + 1 };
+  return { content: content + record.slice(from, at), end: at + 1, hasDoubled };
 }
 
 const CONTROLS: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t" };

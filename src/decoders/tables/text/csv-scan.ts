@@ -85,6 +85,7 @@ class CsvBlock implements TextBlock<Records> {
       if (
         end < 0 ||
         this.hasSpecial(start, end) ||
+        (cells.escaped[count] === 1 && this.csv.escapes.doubtsDoubled) ||
         remarks.mayBeOdd(this.bytes, start, end, splitter.lastWidth) ||
         (this.hasInvalidText && this.isInvalid(start, end))
       ) {
@@ -110,7 +111,7 @@ class CsvBlock implements TextBlock<Records> {
   }
 
   private isInvalid(start: number, end: number): boolean {
-    return encodingProblem(this.bytes.subarray(start, end), this.csv.file.encoding) !== undefined;
+    return encodingProblem(this.bytes.subarray(start, end), this.csv.file) !== undefined;
   }
 
   /** Parses the unusual records as rows. The batch ends before one that cannot be parsed. */

@@ -15,6 +15,10 @@ const CANDIDATES = new Map([
   ["cp949", "euc-kr"],
 ]);
 
+/** The most common code page wins with this share of the best confidence, since a short file gives little evidence. */
+const NEAR_TIE = 0.95;
+const USUAL = "windows-1252";
+
 /**
  * The encoding of a file that begins with this sample, if it is one of Unicode's. UTF-8 may have a few damaged cells,
  * which are reported: a guess would spoil all others.
@@ -30,18 +34,24 @@ export function findUnicodeEncoding(sample: Uint8Array, isCut: boolean): string 
 
 /** Guesses the encoding of text that is not Unicode. Without an answer it is UTF-8, whose invalid bytes are reported. */
 export async function guessEncoding(sample: Uint8Array): Promise<string> {
-  const { detect } = await import("jschardet");
-  const { encoding } = detect(sample, { detectEncodings: [...CANDIDATES.keys()] });
-  return CANDIDATES.get(encoding?.toLowerCase() ?? "") ?? "utf-8";
+  const { detectAll } = await import("jschardet");
+  const ranked = detectAll(sample, { detectEncodings: [...CANDIDATES.keys()] });
+  const tied = ranked.filter(({ confidence }) => confidence >= NEAR_TIE * (ranked[0]?.confidence ?? 0));
+  const names = tied.map(({ encoding }) => encoding?.toLowerCase() ?? "");
+  return names.includes(USUAL) ? USUAL : (CANDIDATES.get(names[0] ?? "") ?? "utf-8");
 }
 
 /** Names the encoding of a file if it is a guess. */
-export function listEncodingRemarks(format: string, chosen: TextOptions, encoding: string): readonly TableRemark[] {
+export function listEncodingRemarks(
+  format: string,
+  chosen: TextOptions,
+  { encoding, letters }: { readonly encoding: string; readonly letters: ReadonlySet<number> },
+): readonly TableRemark[] {
   if (chosen.encoding !== undefined || encoding.startsWith("utf-")) return [];
   const remark = text(
     "The text is not Unicode, so the encoding {0} was assumed. If letters look wrong, {1} with the right encoding.",
     encoding,
     readAs(formatStep(format, { ...optionValues(chosen), encoding: "…" })),
   );
-  return [{ text: remark, assumedEncoding: encoding }];
+  return [{ text: remark, assumedEncoding: encoding, letters }];
 }

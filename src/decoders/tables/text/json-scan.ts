@@ -147,7 +147,7 @@ class JsonBlock implements TextBlock<Lines> {
   }
 
   private isInvalid(bytes: Buffer): boolean {
-    return encodingProblem(bytes, this.scan.json.file.encoding) !== undefined;
+    return encodingProblem(bytes, this.scan.json.file) !== undefined;
   }
 
   private parse({ stored, starts }: Lines, at: number) {

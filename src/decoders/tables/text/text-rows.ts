@@ -60,7 +60,7 @@ export class TextRows {
 
   /** The row of a record, and the reasons why it may be wrong. */
   parseRecord(record: Buffer): { readonly row: Row; readonly warnings: readonly Text[] } {
-    const problem = encodingProblem(record, this.file.encoding);
+    const problem = encodingProblem(record, this.file);
     const warnings = problem ? [problem] : [];
     return { row: this.syntax.toRow(record, (why) => warnings.push(why)), warnings };
   }

@@ -43,7 +43,7 @@ export async function* scanText<Records extends SplitRecords>(
   signal: AbortSignal,
 ): AsyncGenerator<Batch> {
   let { row, offset } = blocks.findBlock(request.first);
-  const spare = request.isTransient ? Buffer.allocUnsafeSlow(Math.min(MAX_READ_BYTES, file.source.size)) : undefined;
+  const spare = request.isTransient ? Buffer.allocUnsafeSlow(Math.min(MAX_READ_BYTES, file.storedSize)) : undefined;
   const scratch = request.isTransient ? new Scratch() : undefined;
   for (let length = MIN_READ_BYTES; ; length = Math.min(2 * length, MAX_READ_BYTES)) {
     const bytes = await file.source.read(offset, Math.min(length, file.source.size), signal, spare).catch(ignoreDamage);

@@ -6,8 +6,11 @@ import { decodeText } from "../../values/text";
 
 const CHUNK_BYTES = 256 * 1024;
 
-/** Text of any size as UTF-8. Remembers where each chunk starts in both encodings, so that going back is cheap. */
-export function transcodedSource(source: ByteSource, encoding: string): ByteSource {
+/**
+ * Text of any size as UTF-8. Remembers where each chunk starts in both encodings, so that going back is cheap.
+ * @param letters Gets the code units beyond ASCII.
+ */
+export function transcodedSource(source: ByteSource, encoding: string, letters?: Set<number>): ByteSource {
   const start = { input: 0, output: 0 };
   const chunks = [start];
   return {
@@ -25,7 +28,9 @@ export function transcodedSource(source: ByteSource, encoding: string): ByteSour
         });
         if (bytes.length === 0) break;
         const end = bytes.length < CHUNK_BYTES ? bytes.length : lastBoundary(bytes, encoding);
-        const converted = Buffer.from(decode(bytes.subarray(0, end), encoding));
+        const decoded = decode(bytes.subarray(0, end), encoding);
+        if (letters && input === chunks.at(-1)?.input) collectLetters(decoded, letters);
+        const converted = Buffer.from(decoded);
         parts.push(converted.subarray(Math.max(0, offset - output), offset + length - output));
         input += end;
         output += converted.length;
@@ -34,6 +39,10 @@ export function transcodedSource(source: ByteSource, encoding: string): ByteSour
       return Buffer.concat(parts);
     },
   };
+}
+
+function collectLetters(decoded: string, letters: Set<number>): void {
+  for (let at = 0; at < decoded.length; at++) if (decoded.charCodeAt(at) >= 0x80) letters.add(decoded.charCodeAt(at));
 }
 
 /** An offset near the end of a full chunk at which no character is cut. */
