@@ -52,9 +52,10 @@ export async function* readBatches(
   // A scan that fails at once may still have read a page, so it is tried less and less often.
   for (let { first } = request, pages = 1; ; pages *= 2) {
     const scanned = { first, columns, paths, text, isTransient, partitions };
-    for await (const batch of needsRows
+    for await (const batch of needsRows && !hasSparseRows(table)
       ? []
       : readingAhead(signal, (inner) => table.scan?.(scanned, inner), request.readsToEnd)) {
+      if (needsRows && !batch.row) break;
       const { count, vectors, searched, gaps, isRuledOut } = batch;
       const isIntact = batch.isIntact ?? (gaps.length > 0 && isJson(table) ? () => true : undefined);
       // Decoding a page may have taken the whole slice.
@@ -97,7 +98,15 @@ async function readPage(table: Table, request: BatchRequest, signal: AbortSignal
   return { first, columns, count, vectors, gaps: coverage.gaps, row, last, isIntact };
 }
 
-const isJson = ({ format }: Pick<Table, "format">): boolean => format.includes("jsonl") || format.includes("json");
+export const isJson = ({ format }: Pick<Table, "format">): boolean =>
+  format.includes("jsonl") || format.includes("json");
+
+/** With more columns, the names of JSON are taken to be data. */
+const MAX_DENSE_COLUMNS = 1_000;
+
+/** Whether whole rows are better taken from a scan, where they have holes. A page has a cell for every column. */
+export const hasSparseRows = (table: Table): boolean =>
+  usesShortcuts() && isJson(table) && table.columns.length > MAX_DENSE_COLUMNS;
 
 const UNREAD_CELL = text("A cell could not be read.");
 const NOT_JSON = text("A row is not valid JSON, so its fields are unknown.");

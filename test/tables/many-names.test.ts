@@ -1,12 +1,15 @@
 import assert from "node:assert/strict";
+import { formatBatch } from "../../src/cli/output/json-lines";
 import { openTable } from "../../src/decoders/open-table";
 import { bytesSource, type Table } from "../../src/decoders/table";
 import { openDirectory } from "../../src/decoders/tables/directory";
 import { explainAssumptions } from "../../src/tables/assumptions";
 import { type FoundRow, findRows } from "../../src/tables/find-rows";
+import { findNamedColumns } from "../../src/tables/late-columns";
 import { readBatches } from "../../src/tables/read-batches";
 import { rowFilter } from "../../src/tables/row-filter";
 import { toNamedRow } from "../../src/tables/rows";
+import { streamRows, type TakeBatch } from "../../src/tables/stream-rows";
 import { filesOf } from "../decoders/tables/memory-files";
 import { NEVER, say } from "../support/session";
 import { countTable } from "./count-table";
@@ -58,7 +61,47 @@ describe("a table in which each row has a name of its own", () => {
   }
 });
 
+describe("JSON lines with a name for each row", () => {
+  const ROWS = 6_000;
+  const open = () => openLines(listNumbers(ROWS).map((at) => `{"id":${at},"x${at}":${at}}\n`));
+
+  it("give whole rows without a cell for every name", async () => {
+    let cells = 0;
+    for await (const { count, row } of readBatches(await open(), { first: 0, columns: [], needsRows: true }, NEVER))
+      for (let at = 0; at < count; at++) cells += Object.keys(row?.(at) ?? assert.fail()).length;
+    assert.ok(cells < 300 * ROWS, `${cells}`);
+  });
+
+  it("are printed without a cell for every name", async () => {
+    const lines: string[] = [];
+    let cells = 0;
+    const take: TakeBatch = async (columns, batch) => {
+      cells += columns.length * batch.count;
+      for (const piece of formatBatch(columns, batch)) lines.push(Buffer.from(piece).toString());
+    };
+    await streamRows(await open(), 0, undefined, take, NEVER);
+    assert.equal(
+      lines.join(""),
+      listNumbers(ROWS)
+        .map((at) => `{"id":${at},"x${at}":${at}}\n`)
+        .join(""),
+    );
+    assert.ok(cells < 300 * ROWS, `${cells}`);
+  });
+
+  it("are read ahead to a named column", async () => {
+    const table = await open();
+    await findNamedColumns(table, ["id", "x5999"], NEVER);
+    assert.equal(table.columns.at(-1)?.name, "x5999");
+  });
+});
+
 describe("the hints of a wide table", () => {
+  it("name no column that is read too, or has other numbers", () => {
+    const columns = ["userId", "user_id", "c1_10", "c11_0"].map((name) => ({ name, type: "number" }));
+    assert.equal(explainAssumptions({ columns }, {}, columns.slice(0, 3)), undefined);
+  });
+
   it("read each name a few times", () => {
     let reads = 0;
     const columns = ["userId", "user_id", ...listNumbers(1_000).map((at) => `m${at}`)].map((name) => ({
@@ -71,7 +114,7 @@ describe("the hints of a wide table", () => {
     const hint = explainAssumptions(
       { columns },
       {},
-      columns.map(({ name }) => ({ name, asNumber: "" })),
+      columns.toSpliced(1, 1).map(({ name }) => ({ name, asNumber: "" })),
     );
     assert.match(say(hint ?? assert.fail()), /^“userId” does not include the separate column “user_id”/);
     assert.ok(reads < 10 * columns.length, `${reads}`);

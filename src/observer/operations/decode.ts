@@ -2,7 +2,7 @@ import type { ApiDecoded } from "../../api";
 import { formatAddress } from "../../core/address";
 import { coverageOf, gap } from "../../core/coverage";
 import { Failure, nothingAt } from "../../core/failure";
-import { advise, text, verbatim } from "../../core/text";
+import { advise, count, text, verbatim } from "../../core/text";
 import { nameOption } from "../../core/wording/advice";
 import { DecodeError } from "../../decoders/budget";
 import { binaryTable, decodeHead, HEAD, isUnicodeText, TABLE_FORMATS } from "../../decoders/file-kind";
@@ -11,6 +11,7 @@ import type { Table } from "../../decoders/table";
 import { hasWithheldPart, PARTLY_WITHHELD } from "../../features/masking/mask-value";
 import { openClusterFile } from "../../systems/kit/cluster-files";
 import { explainAssumptions } from "../../tables/assumptions";
+import { findNamedColumns } from "../../tables/late-columns";
 import { damaged } from "../../tables/rows";
 import { streamRows } from "../../tables/stream-rows";
 import { MAX_VALUE_BYTES } from "../decoding/decoded-document";
@@ -169,7 +170,8 @@ async function decodeRows(
   table: Table,
   { cursor: first = 0, limit = PAGE_SIZE, columns: names }: RowInput,
 ): Promise<Omit<ApiDecoded, "chosen">> {
-  const wanted = names?.map((name) => findColumn(table, name));
+  const searched = names && (await findNamedColumns(table, names, call.signal));
+  const wanted = names?.map((name) => findColumn(table, name, searched));
   const take = first > 0 && !call.mask && call.frontEnd.takeBatch;
   const reading = take
     ? streamRows(table, first, wanted, take, call.signal)
@@ -223,11 +225,18 @@ async function openOrContinue(
   return table;
 }
 
-function findColumn({ columns }: Table, name: string): number {
+const MAX_LISTED_COLUMNS = 200;
+
+/** @param searched The rows whose columns are known, if later ones may have more. */
+function findColumn({ columns }: Table, name: string, searched: number | undefined): number {
   const index = columns.findIndex((column) => column.name === name);
   if (index >= 0) return index;
-  const known = columns.map((column) => column.name).join(", ");
-  const what = text("There is no column “{0}”. Available columns: {1}", name, known);
+  const listed = columns.slice(0, MAX_LISTED_COLUMNS).map((column) => column.name);
+  const known = [...listed, ...(columns.length > listed.length ? ["…"] : [])].join(", ");
+  const what =
+    searched === undefined
+      ? text("There is no column “{0}”. Available columns: {1}", name, known)
+      : text("The first {0} rows have no column “{1}”. Their columns: {2}", count(searched), name, known);
   throw new Failure({
     code: "invalid",
     what,
