@@ -6,10 +6,14 @@ import { isJson, readBatches } from "./read-batches";
 import { compileFieldFilter } from "./row-query";
 
 /** Reading ahead ends when it has exceeded both. */
-const MIN_ROWS = 10_000;
-const MAX_MS = 1_000;
+interface Effort {
+  readonly rows: number;
+  readonly ms: number;
+}
+
+const FOR_SPEED: Effort = { rows: 10_000, ms: 1_000 };
 /** For a column without which the request fails. */
-const MAX_NAMED_MS = 10_000;
+const FOR_NAMES: Effort = { rows: 100_000, ms: 5_000 };
 
 /**
  * Reads ahead in JSON lines until each field of a query is a column. The first rows often lack a rare field such as
@@ -26,7 +30,7 @@ export async function findLateColumns(
   // The whole row is no column, and `status:paid` is only tried as a name.
   if (paths.some((path) => /^(?:value|\$)$|:/.test(path.trim()))) return;
   const areKnown = () => paths.every((path) => locateCounted(path, listColumnNames(table)));
-  await readUntil(table, areKnown, MAX_MS, signal);
+  await readUntil(table, areKnown, FOR_SPEED, signal);
 }
 
 /**
@@ -38,16 +42,16 @@ export async function findNamedColumns(
   names: readonly string[],
   signal: AbortSignal,
 ): Promise<number | undefined> {
-  const areKnown = () => new Set(names).isSubsetOf(new Set(table.columns.map(({ name }) => name)));
-  return isJson(table) ? readUntil(table, areKnown, MAX_NAMED_MS, signal) : undefined;
+  const areKnown = () => names.every((name) => table.columns.some((column) => column.name === name));
+  return isJson(table) ? readUntil(table, areKnown, FOR_NAMES, signal) : undefined;
 }
 
-async function readUntil(table: Table, areKnown: () => boolean, maxMs: number, signal: AbortSignal) {
+async function readUntil(table: Table, areKnown: () => boolean, effort: Effort, signal: AbortSignal) {
   if (areKnown()) return undefined;
-  const endsAt = performance.now() + maxMs;
+  const endsAt = performance.now() + effort.ms;
   let checked = table.columns.length;
   for await (const { first, count } of readBatches(table, { first: 0, columns: [], isTransient: true }, signal)) {
-    if (first > MIN_ROWS && performance.now() > endsAt) return first + count;
+    if (first > effort.rows && performance.now() > endsAt) return first + count;
     if (table.columns.length === checked) continue;
     if (areKnown()) break;
     checked = table.columns.length;
