@@ -77,6 +77,8 @@ describe("a search of keys that others mention", () => {
   it("follows keys that come and go, and reports a match while it is hidden", async () => {
     await panel.search("cache:page:*");
     await panel.button("Open Prefix “cache:page:”").click();
+    // The page of the search has these rows, and this button, too.
+    await panel.frame.getByText("Prefix in db12").waitFor();
     await panel.has("the keys of the prefix", (rows) => rows.length === 8);
     await panel.button("Live").click();
     await panel.button("Notify on Match").waitFor();

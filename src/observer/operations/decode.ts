@@ -131,6 +131,7 @@ async function decodeValue(
   const isList = isTopic || (part.hasEntries && Array.isArray(whole.value));
   const size = limit ?? (isList && frontEnd.isAgent ? AGENT_ENTRIES : undefined);
   const isPaged = (isList || part.hasEntries) && (size ?? cursor) !== undefined;
+  if (isPaged && Number(cursor) > 0) throw new InvalidOption("cursor must be the cursor of the previous page");
   const after = typeof cursor === "string" ? cursor : undefined;
   const page = isPaged ? limitEntries(whole.value, isTopic, size ?? Number.POSITIVE_INFINITY, after) : undefined;
   const beyond = listGapsBeyond(part).map(render);
