@@ -1,7 +1,9 @@
 // What Symfony's Cache and Messenger put around the values of a program.
+import type { Decoding } from "../../core/contract/decoding";
 import { DECODED_MEMBER, type Decoded, Tagged } from "../../core/values/decoded";
-import type { Content } from "../detect";
 import type { DecodePart } from "./packed-fields";
+
+type Content = Pick<Decoding, "format" | "value">;
 
 /** Since 6.1, the name of the class that has an entry's expiry. It is the single byte a9. */
 const ENTRY_CLASS = "©";
