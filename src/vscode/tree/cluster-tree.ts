@@ -412,7 +412,8 @@ export class ClusterTree implements Disposable {
   async withoutRepaint(reveal: () => PromiseLike<void>): Promise<void> {
     this.revealing++;
     try {
-      await reveal();
+      // A repaint that was already under way can lose the row too. It is over by then, and no other one follows.
+      await reveal().then(undefined, reveal);
     } finally {
       this.revealing--;
       this.repaint();
