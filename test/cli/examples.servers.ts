@@ -9,6 +9,7 @@ import { COMMANDS } from "../../src/cli/commands";
 import { fillBullQueue } from "../support/bull-queue";
 import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
 import { runMain } from "./run-main";
+import { startFollow } from "./start-follow";
 
 const COMMAND = new RegExp(`cluster-observer ((?:${Object.keys(COMMANDS).join("|")}) [^\`\\n]+)`, "g");
 /** The address of a Redis, or of a whole profile. */
@@ -76,8 +77,17 @@ describe("the Redis examples of the README, the manual and --help", () => {
     return [...words.slice(0, end), ...(words[end] === "--" ? program : [])];
   }
 
+  /** It runs until it is stopped. */
+  async function followUntilMatch([, address = "", ...flags]: readonly string[]) {
+    const follow = await startFollow(address, ...flags.filter((flag) => flag !== "--follow"));
+    const client = writer(server);
+    const id = await client.xadd("events", "*", "type", "failed").finally(() => client.disconnect());
+    assert.equal((await follow.stopAt(id ?? "")).length, 1);
+  }
+
   for (const example of examples)
     it(example, async () => {
+      if (example.includes("--follow")) return followUntilMatch(toArguments(example));
       if (example.startsWith("jobs")) await fillBullQueue(server.port, { waiting: 1 });
       if (example.startsWith("import")) writeFileSync(toArguments(example)[2] ?? "", "SET cart:8 new\n");
       const { code, stdout, stderr } = await runMain(toArguments(example), { environment: process.env });
