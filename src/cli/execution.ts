@@ -25,7 +25,6 @@ import { type Printable, printCaveats, printResult } from "./output/print-result
 import type { ProgressLine } from "./output/progress";
 import type { Terminal } from "./output/terminal";
 import { formatAmount, formatCount } from "./output/values";
-import { listLagCommands } from "./own-commands";
 import { getRows, mergePages, mergeStatus, type Paged, readPages } from "./pages";
 import { UsageError } from "./usage-error";
 import { checkHealth, checkLag, checkLocks } from "./verdicts";
@@ -316,7 +315,7 @@ export class Execution implements CommandContext {
     const rows = [...groups, ...jobQueues];
     this.print("lag", result, rows);
     if (format === "jsonl") printKnownSince(result, terminal);
-    if (format === "table") this.printOwnCommands(result);
+    if (format === "table") await this.printOwnCommands(result);
     if (options.wait) return this.judgeWait(result);
     const needsHistory = rows.some(({ verdict }) => verdict.state === "UNKNOWN") || groups.some(isBrieflySilent);
     if (sampleMs === undefined && needsHistory)
@@ -333,7 +332,8 @@ export class Execution implements CommandContext {
   }
 
   /** A command stays on one line, so that it can be copied. */
-  private printOwnCommands(result: ApiLag): void {
+  private async printOwnCommands(result: ApiLag): Promise<void> {
+    const { listLagCommands } = await import("./own-commands");
     const address = parseAddress(this.target.link);
     const connection = address && this.target.observer.connection(address);
     for (const { purpose, line } of connection ? listLagCommands(connection, result) : []) {
