@@ -259,3 +259,10 @@ const OUTCOME_UNKNOWN: ReadonlySet<FailureCode> = new Set([
 
 /** Whether the server may have executed the request although no answer arrived. */
 export const isOutcomeUnknown = (error: unknown): boolean => isFailure(error) && OUTCOME_UNKNOWN.has(error.code);
+
+export const expiredCursor = (): Failure =>
+  new Failure({
+    code: "invalid",
+    what: text("This cursor is invalid or has expired."),
+    fix: text("Repeat the call without a cursor."),
+  });

@@ -1,7 +1,6 @@
 // Pages of an exact size over the jobs of several states. A source's own pages may be larger, smaller or empty.
 import type { Job, JobPage, JobRequest, JobState } from "../../core/contract/job-queues";
-import { Failure } from "../../core/failure";
-import { text } from "../../core/text";
+import { expiredCursor } from "../../core/failure";
 
 export interface JobListing extends Pick<JobRequest, "queue" | "limit" | "cursor"> {
   readonly states: readonly JobState[];
@@ -18,12 +17,7 @@ export async function readJobPage(
 ): Promise<JobPage> {
   const [, first, skipped, rest] = /^(\w+):(\d{1,6}):(.*)$/s.exec(cursor ?? `${states[0]}:0:`) ?? [];
   let state = states.find((one) => one === first);
-  if (!state)
-    throw new Failure({
-      code: "invalid",
-      what: text("This cursor is invalid or has expired."),
-      fix: text("Repeat the call without a cursor."),
-    });
+  if (!state) throw expiredCursor();
   let [skip, inner] = [Number(skipped), rest || undefined];
   const jobs: Job[] = [];
   for (let requests = 0; state && requests < MAX_REQUESTS; requests++) {

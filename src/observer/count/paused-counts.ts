@@ -3,8 +3,7 @@ import { randomUUID } from "node:crypto";
 import type { ApiCount } from "../../api";
 import { BoundedMap } from "../../core/collections/bounded-map";
 import { getOrCreate } from "../../core/collections/group-by";
-import { Failure } from "../../core/failure";
-import { text } from "../../core/text";
+import { expiredCursor } from "../../core/failure";
 
 const MAX_PAUSED = 4;
 
@@ -31,6 +30,5 @@ export function takeCount(owner: object, cursor: string): Proceed {
   const proceed = paused.get(owner)?.get(cursor);
   paused.get(owner)?.delete(cursor);
   if (proceed) return proceed;
-  const what = text("This cursor is invalid or has expired.");
-  throw new Failure({ code: "invalid", what, fix: text("Repeat the call without a cursor.") });
+  throw expiredCursor();
 }

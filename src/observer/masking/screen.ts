@@ -2,7 +2,7 @@ import { type Address, formatAddress, segmentBytes, shownPath } from "../../core
 import { encodeUtf8 } from "../../core/bytes";
 import type { Coverage } from "../../core/contract/coverage";
 import { type SearchScreen, UNMASKABLE } from "../../core/contract/disclosure";
-import { Failure, orFailure } from "../../core/failure";
+import { expiredCursor, Failure, orFailure } from "../../core/failure";
 import { type Text, text } from "../../core/text";
 import { MASKED, type Mask } from "../../features/masking/mask";
 import { hideInBytes, toMarker } from "../../features/masking/mask-name";
@@ -154,8 +154,7 @@ export class Screen implements SearchScreen {
     if (sealed === undefined) return undefined;
     const cursor = unseal(`cursor ${formatAddress(address)}`, sealed);
     if (cursor !== undefined) return cursor;
-    const what = text("This cursor is invalid or has expired.");
-    throw new Failure({ code: "invalid", what, fix: text("Repeat the call without a cursor.") });
+    throw expiredCursor();
   }
 
   screenCoverage(coverage: Coverage): Coverage {

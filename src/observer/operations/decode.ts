@@ -71,6 +71,8 @@ const NO_ROWS = advise(
 /** The table of each observer's last page, since the next page usually continues it. */
 const lastTables = new WeakMap<Observer, { readonly key: string; readonly table: Table }>();
 
+const foreignCursor = () => new InvalidOption("cursor must be the cursor of the previous page");
+
 /** A page of rows if the address is a table, and otherwise its value. */
 export async function decode(call: Call, input: DecodeInput): Promise<ApiDecoded> {
   const result = await decodeAddress(call, input);
@@ -95,7 +97,7 @@ async function decodeAddress(given: Call, input: DecodeInput): Promise<ApiDecode
     });
   if (!node.tabular || (node.readable && call.mask?.hidesAll)) return decodeValue(call, input);
   const { cursor } = input;
-  if (typeof cursor === "string") throw new InvalidOption("cursor must be the cursor of the previous page");
+  if (typeof cursor === "string") throw foreignCursor();
   const rules = observer.profiles.rulesFor(address.profile);
   const chain =
     asked ?? (node.readable ? await ruleAt(address, rules, observer, signal) : textRuleAt(rulePath(address), rules));
@@ -131,7 +133,7 @@ async function decodeValue(
   const isList = isTopic || (part.hasEntries && Array.isArray(whole.value));
   const size = limit ?? (isList && frontEnd.isAgent ? AGENT_ENTRIES : undefined);
   const isPaged = (isList || part.hasEntries) && (size ?? cursor) !== undefined;
-  if (isPaged && Number(cursor) > 0) throw new InvalidOption("cursor must be the cursor of the previous page");
+  if (isPaged && Number(cursor) > 0) throw foreignCursor();
   const after = typeof cursor === "string" ? cursor : undefined;
   const page = isPaged ? limitEntries(whole.value, isTopic, size ?? Number.POSITIVE_INFINITY, after) : undefined;
   const beyond = listGapsBeyond(part).map(render);

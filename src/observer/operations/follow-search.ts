@@ -1,10 +1,8 @@
 import type { ApiSearch } from "../../api";
 import { type Address, formatAddress } from "../../core/address";
 import { getOrCreate } from "../../core/collections/group-by";
-import { asFailure, Failure } from "../../core/failure";
-import { text } from "../../core/text";
-import { nameOption } from "../../core/wording/advice";
-import { Follower } from "../search/follow/follower";
+import { asFailure } from "../../core/failure";
+import { Follower, severalFiles } from "../search/follow/follower";
 import { mayPass, pauseAfter, SERVER_WAIT_MS } from "../search/follow/pace";
 import type { Query } from "../search/query";
 import { findSearchOffer } from "../search/unused-options";
@@ -42,13 +40,7 @@ export function followSearch<Link>(
   output: FollowOutput<Link>,
 ): Promise<ApiSearch<Link>> {
   const { observer, address, paths, signal, render } = call;
-  if (paths && findSearchOffer(observer, address)?.finds !== "records")
-    throw new Failure({
-      code: "unsupported",
-      misuse: true,
-      what: text("Several files cannot be followed together."),
-      fix: text("Name one file, or wait for a match in any of them with {0}.", nameOption("wait")),
-    });
+  if (paths && findSearchOffer(observer, address)?.finds !== "records") throw severalFiles();
   const follow = followSteps(call);
   const step: typeof follow = (place, request, inner) => follow(place, { ...request, waitMs: SERVER_WAIT_MS }, inner);
   return runQuery(call, input, { hasRows: true, countMatches: () => 1 }, async (query: Query) => {

@@ -14,7 +14,7 @@ import { explainWildcards } from "../../features/search/wildcards";
 import { listPlaces } from "../search/profile-places";
 import { allowsRows, type Query } from "../search/query";
 import { explainEmptyRange } from "../search/ranges";
-import { findKey, findLevels, tryFind } from "../search/scope";
+import { findLevels, isInKey, tryFind } from "../search/scope";
 import { type PlaceStep, searchPlaces } from "../search/search-places";
 import {
   explainUnusedConditions,
@@ -101,9 +101,8 @@ export async function runQuery<Result extends ApiCompleteness>(
 
 /** The key, file or directory at the address. */
 async function findItem({ observer, address, paths, signal }: Call): Promise<Node | undefined> {
-  const isKey = address.path.at(-1) !== "" && findKey(observer, address);
   const isPath = findLevels(observer, address) === "paths" && (address.path.length > 0 || paths);
-  return isKey || isPath ? tryFind(observer, address, signal) : undefined;
+  return isInKey(observer, address) || isPath ? tryFind(observer, address, signal) : undefined;
 }
 
 function pointToEntries({ offers, tabular, readable, label }: Node, hasRows: boolean): Text | undefined {

@@ -7,7 +7,7 @@ import { duration, text } from "../../core/text";
 import { suggestName } from "../names/suggest-name";
 import { findFollowKind } from "../search/follow/follower";
 import { SERVER_WAIT_MS } from "../search/follow/pace";
-import { findKey } from "../search/scope";
+import { isInKey } from "../search/scope";
 import { findSearchOffer } from "../search/unused-options";
 import type { Call } from "./call";
 import { addHints, apiCoverage } from "./completeness";
@@ -106,9 +106,7 @@ export async function waitForMatch<Link>(
 }
 
 const isKey = ({ observer, address }: Call): boolean =>
-  address.path.at(-1) !== "" &&
-  Boolean(findKey(observer, address)) &&
-  !observer.disclosure(address)?.isEntry?.(address);
+  isInKey(observer, address) && !observer.disclosure(address)?.isEntry?.(address);
 
 const isStream = async (call: Call): Promise<boolean> =>
   isKey(call) && (await findFollowKind(call.observer, call.address, call.signal)) === "stream";

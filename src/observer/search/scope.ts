@@ -27,6 +27,10 @@ export function findKey(observer: Observer, address: Address): Address | undefin
   return names?.levels === "keys" ? names.read(address)?.address : undefined;
 }
 
+/** Whether an address is that of a key or of its entry, and not of a prefix. */
+export const isInKey = (observer: Observer, address: Address): boolean =>
+  address.path.at(-1) !== "" && findKey(observer, address) !== undefined;
+
 /**
  * Works like `find`, but rejects only if the server does not respond. The operation that follows reports any other
  * failure.

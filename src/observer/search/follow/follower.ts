@@ -34,13 +34,16 @@ export async function findFollowKind(
         : "collection";
   if (!node) throw nothingAt(place);
   if (node.readable && !node.expandable) return "file";
-  throw new Failure({
+  throw severalFiles();
+}
+
+export const severalFiles = (): Failure =>
+  new Failure({
     code: "unsupported",
     misuse: true,
     what: text("Several files cannot be followed together."),
     fix: text("Name one file, or wait for a match in any of them with {0}.", nameOption("wait")),
   });
-}
 
 /**
  * Gives `SearchRequest.follow` to any place. The editor's Live and Notify on Match, and a program's `follow` and `wait`,
