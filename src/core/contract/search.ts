@@ -162,12 +162,27 @@ export interface SearchSink {
    * Reads what is counted of an item. Returns why that is unknown, or else a function that counts it. A step may be
    * repeated after a failure, so the source calls that function only the first time.
    */
-  prepare(item: SearchedItem): Promise<((group?: ItemGroup) => void) | Undecided>;
+  prepare(item: SearchedItem): Promise<CountItem | Undecided>;
   /**
    * Counts a record by some fields of its value, without the filter. Returns false if it needs the filter and
    * `prepare`. The source calls it at most once for a record.
    */
   addProjected?(projected: ProjectedValue): boolean;
+}
+
+export type CountItem = (group?: ItemGroup, origin?: ItemOrigin) => void;
+
+/** Where a counted item is from. It is valid only during the call that gets it. */
+export interface ItemOrigin {
+  /** The time of a record or an entry, in milliseconds since 1970. */
+  readonly time?: number;
+  locate(): ItemLocation;
+}
+
+/** An item has an address. A row has its index, and the address of its file or directory if the reader knows it. */
+export interface ItemLocation {
+  readonly address?: Address;
+  readonly row?: number;
 }
 
 /** A field that a count groups by, adds up or tests. */
