@@ -118,11 +118,12 @@ const ORDERS: Record<string, FolderOrder> = {
       jobs: ["lag"],
       pending: ["jobs"],
       search: ["lag"],
+      entries: ["search"],
       usage: ["search"],
       overview: ["health", "lag", "locks"],
     },
   },
-  "vscode/panels/pages/search": { levels: [["reading"], ["rows"], ["actions"], ["page"], ["kinds"]] },
+  "vscode/panels/pages/search": { levels: [["reading"], ["rows"], ["actions", "fields"], ["page"], ["kinds"]] },
   observer: {
     levels: [
       ["action-log.ts", "programs"],

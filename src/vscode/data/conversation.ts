@@ -24,6 +24,7 @@ import { chainWith, OPTION_TITLES, shownOptions } from "../../tables/text-choice
 import { hasFilter } from "../../webview/data/filter";
 import type { DataFrame, Fact, FromData } from "../../webview/data/protocol";
 import { DATA_WORDS } from "../../webview/data/words";
+import { exportFields, formatType } from "../fields/fields-view";
 import { type ChooseRows, formatCellCondition, formatCellSearch, prepareChoice } from "./data-query";
 import { readMessage } from "./messages";
 import { type QueryHost, TableQueries } from "./queries";
@@ -65,7 +66,7 @@ export interface DataHost extends QueryHost {
   /** Like `exportRows`, for rows that are in memory. */
   exportFound?(format: TableFormat, rows: Table): Promise<void>;
   findEverywhere?(wanted: string): Promise<void>;
-  /** Copies or exports the groups of a count. */
+  /** Copies or exports the groups of a count, or fields. */
   deliver?(rows: ExportedRows, to: "copy" | "export", format: "csv" | "json"): Promise<void>;
   showSchema(schema: NonNullable<Table["schema"]>): Promise<void>;
   /** Asks for an address map, and saves it in the profile. */
@@ -163,7 +164,14 @@ export class DataConversation {
         return queries.askSpark(message);
       case "copyGroups":
       case "exportGroups":
-        return this.deliverGroups(message);
+        return this.deliver(queries.count?.export(message.groups), message.type === "copyGroups" ? "copy" : "export");
+      case "fields":
+        return queries.readFields(message);
+      case "copyType":
+        return queries.fields && this.host.copy(await formatType(queries.fields.snapshot, message.id, this.host.title.replace(/\..*/, "")));
+      case "copyFields":
+      case "exportFields":
+        return this.deliver(queries.fields && exportFields(queries.fields.snapshot), message.type === "copyFields" ? "copy" : "export");
       case "cell":
         return this.actOnCell(table, message, signal);
       case "row": {
@@ -207,10 +215,8 @@ export class DataConversation {
     else if (form) await this.host.exportRows(form.format, chosen, form.isWhole ? undefined : choose);
   }
 
-  private async deliverGroups({ type, groups }: Message<"copyGroups" | "exportGroups">): Promise<void> {
-    const rows = this.queries?.count?.export(groups);
+  private async deliver(rows: ExportedRows | undefined, to: FormQuestion["to"]): Promise<void> {
     if (!rows) return;
-    const to = type === "copyGroups" ? "copy" : "export";
     const form = await this.host.chooseForm?.({ to, rows: rows.lines.length });
     if (form) await this.host.deliver?.(rows, to, form.format === "csv" ? "csv" : "json");
   }
@@ -345,7 +351,7 @@ export class DataConversation {
       return;
     }
     const what =
-      type === "export" || type === "exportGroups" ? NOT_EXPORTED : type === "remember" ? NOT_REMEMBERED : UNREADABLE;
+      type.startsWith("export") ? NOT_EXPORTED : type === "remember" ? NOT_REMEMBERED : UNREADABLE;
     const failure = isFailure(error) ? error : new Failure({ code: "invalid", what, why: explainError(error) });
     if (type === "row") this.host.post({ type, index: message.index, json: paragraph(failure, translate) });
     else this.host.report(failure);

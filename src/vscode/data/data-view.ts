@@ -13,6 +13,7 @@ import type { Observer } from "../../observer/observer";
 import { closeNothing, type OpenedTable } from "../../observer/tables/open-table";
 import { rulePath, textRuleAt } from "../../observer/tables/table-rule";
 import { findSystem } from "../../systems/index";
+import { clusterFolder } from "../../systems/kit/cluster-files";
 import { fieldText } from "../../systems/kit/fields";
 import { ALL_ROWS } from "../../tables/row-filter";
 import { chainWith, isDirectory } from "../../tables/text-choices";
@@ -70,7 +71,7 @@ export function showDataFile(uri: Uri, panel: WebviewPanel, services: Services):
     const message = readMessage(value);
     if (message?.type === "ready") showProfile();
     if (message?.type !== "switchProfile") return table.receive(value);
-    const view = table.view && { ...table.view, showsSchema: message.showsSchema };
+    const view = table.view && { ...table.view, showsFields: message.showsFields };
     switchTableProfile(services, uri, panel.viewType, view).catch((error: unknown) => report(error, services.log));
   };
   const showWantedRow = () => {
@@ -116,6 +117,12 @@ export class DataFileView {
       open: (signal, chosen) => this.open(signal, chosen),
       measureRead: () => this.opened?.meter?.begin(),
       locateForSpark: () => this.locateForSpark(),
+      ...(uri.scheme === SCHEME && {
+        async *summarizeColumns(signal) {
+          const { summarizeColumns } = await import("../../decoders/tables/directory/column-summary");
+          yield* summarizeColumns(...clusterFolder(addressOfUri(uri), services.observer), signal);
+        },
+      }),
       chooseOption,
       chooseForm,
       findEverywhere: (wanted) => findEverywhere(wanted, uri.scheme === SCHEME ? uri.authority : undefined),

@@ -23,9 +23,11 @@ const query = {
 
 const message = v.variant("type", [
   v.object({ type: v.literal("ready"), chosen: stored(v.string()) }),
-  v.object({ type: v.literal("switchProfile"), showsSchema: v.boolean() }),
+  v.object({ type: v.literal("switchProfile"), showsFields: v.boolean() }),
   v.object({ type: v.literal("option"), name: v.string() }),
-  v.object({ type: v.picklist(["retry", "map", "remember", "schema", "stopCount"]) }),
+  v.object({ type: v.picklist(["retry", "map", "remember", "schema", "stopCount", "copyFields", "exportFields"]) }),
+  v.object({ type: v.literal("fields"), ...filter, action: v.picklist(["show", "hide", "stop", "rest"]) }),
+  v.object({ type: v.literal("copyType"), id: v.string() }),
   v.object({ type: v.literal("rows"), first: index, from: index }),
   v.object({ type: v.literal("search"), ...query, from: index }),
   v.object({ type: v.literal("count"), ...filter, count: countChoices, again: v.optional(v.boolean()) }),

@@ -1,11 +1,13 @@
 import { type Failure, isFailure, paragraph } from "../../core/failure";
 import { type LocaleContext, render, type Text } from "../../core/text";
 import type { Table } from "../../decoders/table";
+import type { ColumnSummary } from "../../decoders/tables/directory/column-summary";
 import type { EstimateCost } from "../../observer/tables/read-meter";
 import type { SparkPlace } from "../../observer/tables/spark";
 import { classifyRowInput } from "../../tables/row-filter";
 import type { SeenGaps } from "../../tables/seen-gaps";
-import { type DataFilter, hasFilter, pickFilter } from "../../webview/data/filter";
+import { isDirectory } from "../../tables/text-choices";
+import { type DataFilter, hasFilter, isSameFilter, pickFilter } from "../../webview/data/filter";
 import type { DataQuery, FromData, ToData } from "../../webview/data/protocol";
 import { countKey } from "../../webview/shared/count";
 import { compileDataFilter } from "./data-query";
@@ -14,6 +16,7 @@ import { SparkCount } from "./spark-count";
 import { toSparkQuestion } from "./spark-query";
 import { SparkSearch } from "./spark-search";
 import { type ShownCount, TableCount } from "./table-count";
+import { TableFields } from "./table-fields";
 
 type Message<T extends FromData["type"]> = Extract<FromData, { type: T }>;
 
@@ -24,6 +27,8 @@ export interface QueryHost {
   copy(content: string): Promise<void>;
   /** Begins to measure a pass through the table that was opened last, if that is on a server. */
   measureRead?(): EstimateCost | undefined;
+  /** Reads the footers of the table's files, if it is a directory of Parquet files. */
+  summarizeColumns?(signal: AbortSignal): AsyncIterator<ColumnSummary>;
   /** Where Spark finds the table, if it can, and whether the connection names a server. */
   locateForSpark?(): (Pick<SparkPlace, "sessions" | "address"> & { readonly hasServer: boolean }) | undefined;
 }
@@ -48,6 +53,8 @@ const identifyRows = (query: DataQuery) =>
 /** The search and the count of a table editor, here or on Spark. A new query ends the one before it. */
 export class TableQueries {
   count: ShownCount | undefined;
+  /** They stay while other rows are shown, until the Fields tab has another filter. */
+  fields: TableFields | undefined;
   private searching = new AbortController();
   /** The search that “Continue Search” continues. */
   private lastSearch: RowSearch | undefined;
@@ -74,6 +81,7 @@ export class TableQueries {
 
   dispose(): void {
     this.endCount();
+    this.fields?.dispose();
     this.spark?.dispose();
   }
 
@@ -131,6 +139,28 @@ export class TableQueries {
     }
     this.count = count;
     await count.run(host.measureRead?.());
+  }
+
+  async readFields(message: Message<"fields">): Promise<void> {
+    const { table, host } = this;
+    const input = pickFilter(message);
+    if (this.fields && isSameFilter(this.fields.input, input)) return this.fields.act(message.action);
+    if (message.action !== "show") return;
+    this.fields?.dispose();
+    this.fields = undefined;
+    const hasFooters = isDirectory(table) && table.format.includes("parquet");
+    const send = () => {
+      this.columns.sendNew(table);
+      if (this.fields) host.post(this.fields.toMessage(host.reader()));
+    };
+    try {
+      const filter = compileDataFilter(input, table);
+      this.fields = new TableFields(table, input, filter, send, hasFooters ? host.summarizeColumns : undefined);
+    } catch (error) {
+      if (!isFailure(error)) throw error;
+      return host.post({ type: "fields", ...input, ...this.describeInvalid(error, input) });
+    }
+    await this.fields.act("show");
   }
 
   async askSpark(message: Message<"spark">): Promise<void> {

@@ -8,12 +8,12 @@ import { Icon } from "../shared/icons";
 import { Sash } from "../shared/sash";
 import { focusTable, useTableFocus } from "../shared/table-focus";
 import { CountNotes } from "./count-status";
+import { FieldsTab } from "./fields-tab";
 import { Grid } from "./grid";
 import { Toolbar } from "./header";
 import type { KeptView } from "./kept-view";
 import { type DataModel, showsGroups, type TableProps } from "./model";
 import type { Problem } from "./protocol";
-import { Schema } from "./schema";
 import { SearchNotes } from "./search-status";
 import { Side } from "./side";
 import { SparkNote } from "./spark-status";
@@ -21,8 +21,8 @@ import { SparkNote } from "./spark-status";
 export interface BodyProps {
   readonly view: KeptView;
   readonly kept: ComponentProps<typeof Sash>["kept"];
-  /** True: the toolbar has the number of rows, since the heading does not. */
-  readonly showsCount?: boolean;
+  /** Present in a page, whose tabs decide what is shown. Its heading lacks the number of rows, so the toolbar has it. */
+  readonly selectRowsTab?: () => void;
 }
 
 /** All that is below the heading: the toolbar, the warnings, the grid and the details. */
@@ -34,16 +34,15 @@ export function Body(props: BodyProps) {
   return failed ? <Failed problem={failed} model={model} /> : <Skeleton rows={16} />;
 }
 
-function Table({ view, kept, showsCount, model, state, frame }: BodyProps & TableProps) {
+function Table({ view, kept, selectRowsTab, model, state, frame }: BodyProps & TableProps) {
   const position = useDetailsSide();
-  const { side, failed, problem, counting, counted } = state;
-  const hasSchema = side?.kind === "schema";
-  const hasGroups = showsGroups(state) && !hasSchema;
+  const { side, failed, problem, counting, counted, showsFields } = state;
+  const hasGroups = showsGroups(state) && !showsFields;
   const openedGroup = useRef<string>(undefined);
 
   useTableFocus();
   const closeSide = () => {
-    model.show(undefined);
+    model.closeRow();
     focusTable();
   };
   useEffect(() => {
@@ -60,7 +59,7 @@ function Table({ view, kept, showsCount, model, state, frame }: BodyProps & Tabl
 
   return (
     <>
-      <Toolbar model={model} state={state} frame={frame} showsCount={showsCount} />
+      <Toolbar model={model} state={state} frame={frame} showsCount={selectRowsTab !== undefined} />
       {failed ? <Failed problem={failed} model={model} /> : null}
       {problem ? (
         <div class="strip strip-warning data-warning" role="status">
@@ -68,9 +67,9 @@ function Table({ view, kept, showsCount, model, state, frame }: BodyProps & Tabl
           <p>{problem}</p>
         </div>
       ) : null}
-      {hasSchema ? null : <SparkNote model={model} state={state} frame={frame} />}
+      {showsFields ? null : <SparkNote model={model} state={state} frame={frame} />}
       {hasGroups && counted ? <CountNotes counted={counted} /> : null}
-      {state.search && !hasGroups && !hasSchema ? (
+      {state.search && !hasGroups && !showsFields ? (
         <SearchNotes model={model} search={state.search} frame={frame} />
       ) : null}
       <div class="panes">
@@ -85,9 +84,11 @@ function Table({ view, kept, showsCount, model, state, frame }: BodyProps & Tabl
               onCopy={(group) => model.send({ type: "copyGroups", groups: [group] })}
             />
           ) : null}
-          {hasSchema ? <Schema frame={frame} /> : null}
+          {showsFields ? (
+<FieldsTab model={model} state={state} frame={frame} selectRowsTab={selectRowsTab ?? (() => model.showFields(false))} />
+) : null}
           {/* The rows stay, out of sight, and so keep their position and the widths of their columns. */}
-          <div class="list" inert={hasGroups || hasSchema}>
+          <div class="list" inert={hasGroups || showsFields}>
             <Grid
               // Other options give other columns, to which the old widths and selection do not apply.
               key={frame.chosen}
@@ -99,7 +100,7 @@ function Table({ view, kept, showsCount, model, state, frame }: BodyProps & Tabl
             <Empty state={state} frame={frame} />
           </div>
         </div>
-        {side?.kind === "row" ? (
+        {side ? (
           <Side
             model={model}
             side={side}

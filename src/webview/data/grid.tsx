@@ -76,7 +76,7 @@ export function Grid({ model, state, frame, onMove }: GridProps) {
     const index = model.indexAt(row);
     if (index === undefined) return;
     if (!search) onMove(row, column);
-    if (state.side?.kind === "row" && state.side.index !== index) model.openRow(index);
+    if (state.side && state.side.index !== index) model.openRow(index);
   };
 
   // The details take space from the table.

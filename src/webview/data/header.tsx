@@ -1,6 +1,7 @@
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { Chip, FilterBox, ModeButton } from "../shared/controls";
 import { CountChips, CountMenu } from "../shared/count-controls";
+import { FIELDS_TAB } from "../shared/fields";
 import type { Fact, Heading } from "../shared/heading";
 import { Icon } from "../shared/icons";
 import type { MenuItem } from "../shared/menu";
@@ -16,20 +17,20 @@ import { RunOnSpark } from "./spark-status";
 /** The facts about the table, and the actions for all of it. */
 export function Header({ model, state, frame }: TableProps) {
   const { words } = frame;
-  const tab = state.side?.kind === "schema" ? "schema" : "rows";
+  const { showsFields = false } = state;
   return (
     <PageHeader
       heading={{ ...buildHeading({ state, frame }), profiles: state.profile && [state.profile] }}
-      onAction={() => model.send({ type: "switchProfile", showsSchema: tab === "schema" })}
+      onAction={() => model.send({ type: "switchProfile", showsFields })}
       tabs={{
         all: [
           { id: "rows", label: words.rowsTab },
-          { id: "schema", label: words.schema },
+          { id: FIELDS_TAB, label: words.fieldsTab },
         ],
-        selected: tab,
+        selected: showsFields ? FIELDS_TAB : "rows",
       }}
       more={{ label: words.more, items: listMenuItems({ model, state, frame }) }}
-      onTab={(next) => next !== tab && model.show(next === "schema" ? { kind: "schema" } : undefined)}
+      onTab={(next) => model.showFields(next === FIELDS_TAB)}
     />
   );
 }
@@ -41,6 +42,15 @@ export function listMenuItems({ model, state, frame }: TableProps): readonly Men
   const spark: readonly MenuItem[] = frame.spark
     ? [{ id: "pyspark", label: words.copyAsPySpark, icon: "copy", onPick: () => model.askSpark("copy") }]
     : [];
+  const schema: readonly MenuItem[] = hasSchema
+    ? [{ id: "schema", label: words.openSchema, icon: "go-to-file", onPick: () => model.send({ type: "schema" }) }]
+    : [];
+  if (state.showsFields)
+    return [
+      { id: "copy", label: words.copy, icon: "copy", onPick: () => model.send({ type: "copyFields" }) },
+      { id: "export", label: words.export, icon: "export", onPick: () => model.send({ type: "exportFields" }) },
+      ...schema,
+    ];
   if (showsGroups(state))
     return [
       { id: "copy", label: words.copy, icon: "copy", onPick: sendGroups("copyGroups") },
@@ -50,9 +60,7 @@ export function listMenuItems({ model, state, frame }: TableProps): readonly Men
   return [
     { id: "export", label: words.export, icon: "export", onPick: () => model.exportRows() },
     ...spark,
-    ...(hasSchema
-      ? [{ id: "schema", label: words.openSchema, icon: "go-to-file", onPick: () => model.send({ type: "schema" }) }]
-      : []),
+    ...schema,
     ...(options.length && !showsOptions({ state, frame })
       ? [{ id: "options", label: words.textOptions, icon: "settings", onPick: () => model.showOptions() }]
       : []),
@@ -66,13 +74,14 @@ const showsOptions = ({ state, frame: { columns, options = [] } }: Omit<TablePro
 /** The search box, and all else that narrows or counts the rows. */
 export function Toolbar({ model, state, frame, showsCount }: TableProps & { readonly showsCount?: boolean }) {
   const { words, columns } = frame;
-  const { search, side, counting, counted } = state;
+  const { search, showsFields, counted } = state;
+  const counting = showsFields ? undefined : state.counting;
   const names = useMemo(() => listColumnNames(columns), [columns]);
   const countProps = toCountProps({ model, state, frame });
   const conditions = search?.conditions ?? [];
   const rows = showsCount && !search && !counting ? countRows({ state, frame }) : undefined;
   return (
-    <div class="toolbar data-toolbar" hidden={side?.kind === "schema"}>
+    <div class="toolbar data-toolbar">
       <div class="tools" role="toolbar" aria-label={frame.title}>
         <SearchBox
           model={model}
@@ -80,6 +89,7 @@ export function Toolbar({ model, state, frame, showsCount }: TableProps & { read
           meaning={search?.meaning ?? search?.kind ?? counted?.kind}
           words={words}
         />
+        {showsFields ? null : (<>
         <input
           class="go-to-row"
           type="text"
@@ -98,7 +108,7 @@ export function Toolbar({ model, state, frame, showsCount }: TableProps & { read
             <SearchLine model={model} state={state} search={search} frame={frame} />
           ) : null}
           <RunOnSpark model={model} state={state} frame={frame} />
-        </div>
+        </div></>)}
       </div>
       {showsOptions({ state, frame }) ? <TextOptions model={model} frame={frame} /> : null}
       {counting || conditions.length ? (
@@ -111,10 +121,10 @@ export function Toolbar({ model, state, frame, showsCount }: TableProps & { read
               onRemove={() => model.filter({ conditions: conditions.filter((other) => other !== condition) })}
             />
           ))}
-          <CountChips {...countProps} />
+          {counting ? <CountChips {...countProps} /> : null}
         </ul>
       ) : null}
-      {showsGroups(state) ? <CountLine model={model} state={state} frame={frame} /> : null}
+      {counting && showsGroups(state) ? <CountLine model={model} state={state} frame={frame} /> : null}
     </div>
   );
 }

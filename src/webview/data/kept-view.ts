@@ -11,6 +11,7 @@ export interface KeptChoices extends Omit<DataFilter, "text"> {
   readonly filter?: string;
   readonly sort?: DataSort;
   readonly counting?: CountChoices;
+  readonly showsFields?: boolean;
 }
 
 interface ViewHost {
@@ -43,10 +44,12 @@ export class KeptView {
     if (message.type === "frame") host.keep({ chosen: message.frame.chosen });
     model.receive(message);
     if (!isFirstFrame) return;
-    const { filter: text = "", meaning, conditions, sort, counting } = host.read() ?? {};
+    const { filter: text = "", meaning, conditions, sort, counting, showsFields } = host.read() ?? {};
     const filter = { text, meaning, conditions };
     if (hasFilter(filter) || sort || counting)
       model.query(filter, sort && sort.column < message.frame.columns.length ? sort : undefined, { counting });
+    // In a page, the tab decides.
+    model.showFields(model.state.showsFields ?? showsFields === true);
     model.listen(() => this.keepQuery());
   }
 
@@ -62,8 +65,8 @@ export class KeptView {
   }
 
   private keepQuery(): void {
-    const { search, counting } = this.model.state;
+    const { search, counting, showsFields } = this.model.state;
     const { text: filter, meaning, conditions, sort } = search ?? {};
-    this.host.keep({ filter, meaning, conditions, sort, counting });
+    this.host.keep({ filter, meaning, conditions, sort, counting, showsFields });
   }
 }

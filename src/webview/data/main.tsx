@@ -19,6 +19,7 @@ import "../shared/table.css";
 import "../shared/details.css";
 import "../shared/popups.css";
 import "../shared/count.css";
+import "../shared/fields.css";
 import "./data.css";
 
 const vscode = acquireVsCodeApi<FromData, KeptChoices & SashPositions & KeptWidths>();

@@ -16,6 +16,7 @@ import {
 type Found = Extract<ToData, { type: "found" }>;
 type Rows = Extract<ToData, { type: "rows" }>;
 export type Counted = Extract<ToData, { type: "counted" }>;
+type Fields = Extract<ToData, { type: "fields" }>;
 
 /** The rows that are shown instead of the table while it is filtered or sorted. */
 export type Search = Omit<Found, "type" | "total" | "problem">;
@@ -42,10 +43,12 @@ export interface DataState {
   readonly counting?: CountChoices;
   /** the result of `counting` so far */
   readonly counted?: Counted;
-  /** the content of the pane beside the table */
-  readonly side?:
-    | { readonly kind: "schema" }
-    | { readonly kind: "row"; readonly index: number; readonly json?: string };
+  /** True while the Fields tab is chosen. */
+  readonly showsFields?: boolean;
+  /** What that tab has of the rows that match `search`. */
+  readonly fields?: Fields;
+  /** The row in the pane beside the table. */
+  readonly side?: { readonly index: number; readonly json?: string };
   /** the coverage warning of everything that was read */
   readonly problem?: string;
   /** why the table cannot be read (any further) */
@@ -90,7 +93,7 @@ export class DataModel {
         break;
       case "view":
         this.query(message.view.filter, undefined, { counting: message.view.count });
-        this.show(message.view.showsSchema ? { kind: "schema" } : undefined);
+        this.showFields(message.view.showsFields === true);
         break;
       case "columns":
         if (this.state.frame) this.set({ frame: { ...this.state.frame, columns: message.columns } });
@@ -107,16 +110,19 @@ export class DataModel {
           this.set({ counted: message });
         break;
       }
+      case "fields":
+        this.takeFields(message);
+        break;
       case "row":
-        if (this.state.side?.kind === "row" && this.state.side.index === message.index)
-          this.set({ side: { kind: "row", index: message.index, json: message.json } });
+        if (this.state.side?.index === message.index) this.set({ side: { index: message.index, json: message.json } });
         break;
       case "show":
+        this.showFields(false);
         this.goTo(message.index);
         this.openRow(message.index);
         break;
       case "narrow":
-        this.filter({ conditions: [...new Set(this.state.search?.conditions).add(message.condition)] });
+        this.narrow(message.condition);
         break;
       case "failed":
         this.asked = "";
@@ -174,18 +180,30 @@ export class DataModel {
       counting: undefined,
       counted: undefined,
       goTo: { index, column },
-      side: side?.kind === "row" && side.index < 0 ? undefined : side,
+      side: side && side.index < 0 ? undefined : side,
       count: Math.max(count, index + 1),
     });
   }
 
   openRow(index: number): void {
-    this.set({ side: { kind: "row", index } });
+    this.set({ side: { index } });
     this.send({ type: "row", index });
   }
 
-  show(side: DataState["side"]): void {
-    this.set({ side });
+  closeRow(): void {
+    this.set({ side: undefined });
+  }
+
+  showFields(showsFields: boolean): void {
+    this.set({ showsFields, ...(showsFields && { side: undefined }) });
+  }
+
+  /** Shows the rows that also meet a condition. */
+  narrow(condition: string): void {
+    const { search, counting, showsFields } = this.state;
+    const conditions = [...new Set(search?.conditions).add(condition)];
+    // The figures of Fields are about all matches, and not about a group.
+    this.query({ ...pickFilter(search), conditions }, search?.sort, { counting: showsFields ? undefined : counting });
   }
 
   showOptions(): void {
@@ -244,10 +262,10 @@ export class DataModel {
 
   /** Only a click leads here: a changed or restored query never starts a job by itself. */
   askSpark(action: Extract<FromData, { type: "spark" }>["action"]): void {
-    const { search, counting, side } = this.state;
+    const { search, counting } = this.state;
     this.send({ type: "spark", action, ...pickFilter(search), sort: search?.sort, count: counting });
     // The rows of Spark have other indexes.
-    if (action === "run" && side?.kind === "row") this.set({ side: undefined });
+    if (action === "run") this.closeRow();
   }
 
   /** Starts the query again with our own engine. */
@@ -274,7 +292,7 @@ export class DataModel {
     { counting }: Pick<DataState, "counting"> = this.state,
   ): void {
     const filter = pickFilter(wanted);
-    const { counted, side } = this.state;
+    const { counted, fields, side } = this.state;
     const showsGroups = counting && !counting.group;
     if (showsGroups) this.send({ type: "count", ...filter, count: counting });
     else this.send({ type: "search", ...filter, from: 0, ...(sort && { sort }), ...(counting && { count: counting }) });
@@ -285,7 +303,8 @@ export class DataModel {
           : undefined,
       counting,
       counted: counting && counted?.key === countKey(counting) && isSameFilter(counted, filter) ? counted : undefined,
-      side: side?.kind === "row" && (showsGroups || side.index < 0) ? undefined : side,
+      fields: fields && isSameFilter(fields, filter) ? fields : undefined,
+      side: side && (showsGroups || side.index < 0) ? undefined : side,
     });
   }
 
@@ -303,9 +322,9 @@ export class DataModel {
     // Search results and the open row belong to the old content of the file.
     const column = search?.sort?.column ?? 0;
     const isSameColumn = frame.columns[column]?.name === before?.columns[column]?.name;
-    this.set({ counted: undefined });
+    this.set({ counted: undefined, fields: undefined });
     if (search || this.state.counting) this.query(search, isSameColumn ? search?.sort : undefined);
-    if (side?.kind === "row" && side.index >= 0) this.send({ type: "row", index: side.index });
+    if (side && side.index >= 0) this.send({ type: "row", index: side.index });
   }
 
   private takeRows({ first, from, rows, total, problem }: Rows): void {
@@ -334,6 +353,12 @@ export class DataModel {
       count: hasEnded ? known : Math.max(known + 1, jumpedTo),
       ...(problem === undefined ? {} : { problem }),
     });
+  }
+
+  private takeFields(fields: Fields): void {
+    if (!isSameFilter(fields, this.state.search)) return;
+    const { total } = fields;
+    this.set({ fields, ...(total !== undefined && { known: total, count: total, isComplete: true }) });
   }
 
   private takeFound({ type: _, total, problem = this.state.problem, ...found }: Found): void {

@@ -4,6 +4,7 @@
  */
 
 import type { CountChoices, GroupsView } from "../shared/count";
+import type { FieldsView } from "../shared/fields";
 import type { ProfileChip } from "../shared/heading";
 import type { DataFilter } from "./filter";
 import type { DataWords } from "./words";
@@ -89,7 +90,7 @@ export interface Problem {
 export interface CarriedView {
   readonly filter: DataFilter;
   readonly count?: CountChoices;
-  readonly showsSchema?: boolean;
+  readonly showsFields?: boolean;
 }
 
 /** The job on Spark that computes the shown rows or groups. */
@@ -179,6 +180,20 @@ export type ToData =
         /** which rows were skipped, and why */
         readonly warning?: string;
       })
+  /** The fields of the rows that match the filter, so far. */
+  | (DataFilter & {
+      readonly type: "fields";
+      /** as in "found" */
+      readonly kind?: DataFilter["meaning"];
+      /** It is absent if the filter is invalid, or the table cannot be read. */
+      readonly view?: FieldsView;
+      /** as in "rows" */
+      readonly total?: number;
+      /** as in "counted" */
+      readonly invalid?: string;
+      readonly hint?: string;
+      readonly warning?: string;
+    })
   /** a whole row as JSON */
   | { readonly type: "row"; readonly index: number; readonly json: string }
   /** selects a row and opens its details */
@@ -191,7 +206,7 @@ export type FromData =
   | { readonly type: "ready"; readonly chosen?: string }
   /** asks the user for another value of a `DataOption` */
   | { readonly type: "option"; readonly name: string }
-  | { readonly type: "switchProfile"; readonly showsSchema: boolean }
+  | { readonly type: "switchProfile"; readonly showsFields: boolean }
   | { readonly type: "remember" }
   | { readonly type: "retry" }
   | { readonly type: "map" }
@@ -208,6 +223,14 @@ export type FromData =
   /** Counts the rows that match the text. The last count is used if it is the same, unless `again` is set. */
   | (DataFilter & { readonly type: "count"; readonly count: CountChoices; readonly again?: boolean })
   | { readonly type: "stopCount" }
+  /**
+   * - "show": The Fields tab has appeared, or has another filter. What was read for the same filter is kept.
+   * - "hide": Reading waits until it is shown again.
+   * - "stop", "rest": The user stops reading, or lifts its time limit.
+   */
+  | (DataFilter & { readonly type: "fields"; readonly action: "show" | "hide" | "stop" | "rest" })
+  | { readonly type: "copyType"; readonly id: string }
+  | { readonly type: "copyFields" | "exportFields" }
   /** Starts the query on Spark, continues it after the rows that are shown, ends its job, or copies it as a program. */
   | (DataQuery & { readonly type: "spark"; readonly action: "run" | "more" | "cancel" | "copy" })
   | {

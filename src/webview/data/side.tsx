@@ -7,7 +7,7 @@ import type { DataFrame } from "./protocol";
 
 interface SideProps {
   readonly model: DataModel;
-  readonly side: Extract<DataState["side"], { kind: "row" }>;
+  readonly side: NonNullable<DataState["side"]>;
   readonly frame: DataFrame;
   /** the draggable edge */
   readonly sash: ComponentChildren;

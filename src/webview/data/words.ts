@@ -1,9 +1,11 @@
 import { COUNT_WORDS } from "../shared/count";
+import { FIELD_WORDS } from "../shared/fields";
 import { translate } from "../shared/text";
 
 /** The webview's own words in English, by their keys. `{0}` and `{1}` are filled in by the webview. */
 export const DATA_WORDS = {
   ...COUNT_WORDS,
+  ...FIELD_WORDS,
   oneRow: translate("1 row"),
   rows: translate("{0} rows"),
   rowsSoFar: translate("{0} or more rows"),
@@ -27,7 +29,6 @@ export const DATA_WORDS = {
   read: translate("{0} rows read"),
   readOf: translate("{0} of {1} rows read"),
   counting: translate("Counting…"),
-  stop: translate("Stop"),
   countAgain: translate("Count Again"),
   sorting: translate("Sorting: {0} rows read"),
   sortingOf: translate("Sorting: {0} of {1} rows read"),
@@ -45,7 +46,6 @@ export const DATA_WORDS = {
   cutBySpark: translate("Showing the first {0} of {1} rows."),
   goToRow: translate("Go to Row"),
   rowsTab: translate("Rows"),
-  schema: translate("Schema"),
   openSchema: translate("Open Schema as Text"),
   row: translate("Row {0}"),
   unnumberedRow: translate("Row"),
@@ -61,11 +61,9 @@ export const DATA_WORDS = {
   reading: translate("Reading…"),
   empty: translate("The table has no rows."),
   noMatch: translate("No matching rows."),
-  column: translate("Column"),
   textOptions: translate("Text Options"),
   detected: translate("Detected automatically. Click to change."),
   chosen: translate("Set by you or by a rule. Click to change."),
   remember: translate("Remember as Rule…"),
-  type: translate("Type"),
 };
 export type DataWords = Readonly<Record<keyof typeof DATA_WORDS, string>>;

@@ -5,10 +5,11 @@ import type { KeptView } from "../data/kept-view";
 import { useModelState } from "../shared/hooks";
 import type { MenuItem } from "../shared/menu";
 
-/** The content of a tab that shows the grid of the table editor. */
-export function GridTab(props: BodyProps) {
+/** The content of a tab that shows the rows or the fields of the table editor. */
+export function GridTab({ showsFields, ...props }: BodyProps & { readonly showsFields: boolean }) {
+  useLayoutEffect(() => props.view.model.showFields(showsFields), [props.view, showsFields]);
   useLayoutEffect(() => props.view.show(), [props.view]);
-  return <Body {...props} showsCount />;
+  return <Body {...props} />;
 }
 
 /** The grid's entries in the page's “…” menu. */

@@ -22,7 +22,7 @@ export function Header({ rowItems, ...props }: LinesProps & { readonly rowItems?
       onAction={(action) => model.act(action, "")}
       onTab={(tab) => model.selectTab(tab)}
     >
-      {frame.updates === "pushed" ? null : <UpdateControls {...props} />}
+      {frame.body === "fields" ? <FieldsControls {...props} /> : frame.updates === "pushed" ? null : <UpdateControls {...props} />}
       {recording ? (
         <span class="recording" title={recording.title}>
           <Icon name="record" />
@@ -30,6 +30,18 @@ export function Header({ rowItems, ...props }: LinesProps & { readonly rowItems?
         </span>
       ) : null}
     </PageHeader>
+  );
+}
+
+/** Fields has its own button that stops it, and follows nothing. */
+function FieldsControls({ model, state: { taken }, frame: { words } }: PanelProps) {
+  const panel = usePanel();
+  const at = taken?.fieldsView?.state === "reading" ? undefined : taken?.at;
+  return (
+    <>
+      {at === undefined ? null : <span class="status">{fill(words.taken, moment(at, panel, Date.now()))}</span>}
+      <IconButton icon="refresh" label={words.now} onPress={() => model.post({ type: "now" })} />
+    </>
   );
 }
 
@@ -59,7 +71,7 @@ function UpdateControls({ model, state, frame }: PanelProps) {
 function listRowItems({ model, state: { taken, checked }, frame, lines }: LinesProps): readonly MenuItem[] {
   if (taken?.sections || taken?.overview?.isWholePage) return [];
   const { words, allActions = [] } = frame;
-  const groups = taken?.search?.groups?.groups;
+  const groups = taken?.search?.groups?.groups ?? taken?.fieldsView?.rows.map(({ path }) => ({ id: path }));
   const rows = () => (groups ?? lines.map(({ row }) => row)).map(({ id }) => id);
   const send = (type: "copy" | "export") => () => {
     const selected = rows().filter((id) => checked?.has(id));

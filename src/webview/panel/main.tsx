@@ -13,16 +13,17 @@ import { Sash } from "../shared/sash";
 import { limitSelectAll } from "../shared/select-all";
 import { focusTable, useTableFocus } from "../shared/table-focus";
 import { Details } from "./details";
+import { FieldsTab } from "./fields-tab";
 import { GridTab, useGridItems } from "./grid-tab";
 import { Header } from "./header";
 import { PanelContext, type PanelInfo } from "./hooks";
 import { bindActions } from "./item-actions";
 import type { Line } from "./lines";
 import { MainTable } from "./main-table";
-import { inTrouble, listLines, type PanelModel, type PanelProps, type PanelState, type SavedState } from "./model";
+import { hasGrid, inTrouble, listLines, type PanelModel, type PanelProps, type PanelState, type SavedState } from "./model";
 import { OverviewSection } from "./overview";
 import { type FromGrid, PageModel } from "./page-model";
-import type { FromPanel, ToPage } from "./protocol/messages";
+import { type FromPanel, GRID_TAB, type ToPage } from "./protocol/messages";
 import { compileHighlight } from "./search/highlight";
 import { SearchNotes } from "./search/search-progress";
 import { SearchTools } from "./search/search-tools";
@@ -38,6 +39,7 @@ import "../shared/table.css";
 import "../shared/details.css";
 import "../shared/popups.css";
 import "../shared/count.css";
+import "../shared/fields.css";
 import "../data/data.css";
 import "./diagram.css";
 import "./overview.css";
@@ -127,12 +129,12 @@ function Panel({ model, state, frame }: PanelProps) {
   const props = { model, state, frame, lines };
   const gridItems = useGridItems(pageModel.grid);
   // The same elements as below, so that the list of tabs keeps the focus.
-  if (frame.hasGrid)
+  if (hasGrid(frame))
     return (
       <MenuContext.Provider value={setMenu}>
         <main class={`panel ${side}`} ref={top} aria-label={frame.title}>
           <Header {...props} rowItems={gridItems} />
-          <GridTab view={pageModel.grid} kept={vscode} />
+          <GridTab view={pageModel.grid} kept={vscode} showsFields={frame.body === "gridFields"} selectRowsTab={() => model.selectTab(GRID_TAB)} />
           {menu ? <Menu menu={menu} onClose={closeMenu} /> : null}
         </main>
       </MenuContext.Provider>
@@ -157,7 +159,9 @@ function Panel({ model, state, frame }: PanelProps) {
               </div>
             ) : sections ? (
               <Sections sections={sections} onAction={model.act} />
-            ) : groups ? (
+            ) : frame.body === "fields" ? (
+<FieldsTab model={model} state={state} frame={frame} />
+) : groups ? (
               <GroupTable
                 view={groups}
                 words={frame.words}

@@ -4,7 +4,7 @@ import type { KeptWidths } from "../shared/kept-widths";
 import { buildLines, filterRows, type Line } from "./lines";
 import type { Choices, Content, Frame, FromPanel, SavedTab, Status, ToPanel } from "./protocol/messages";
 import type { SearchChoices } from "./protocol/search";
-import type { CellEdit, NewRow, NewValues, Row } from "./protocol/table";
+import { type CellEdit, FIELD, type NewRow, type NewValues, type Row } from "./protocol/table";
 import { buildQuery, EVERYTHING, staysPaused } from "./search/choices";
 
 export type DetailsMessage = Extract<ToPanel, { type: "details" }>;
@@ -93,6 +93,8 @@ const TYPING_PAUSE = 200;
 export class PanelModel {
   state: PanelState = { choices: NO_CHOICES, store: NO_ROWS, skew: 0, status: { state: "waiting" } };
   private readonly listeners = new Set<() => void>();
+  /** The fields that had a column in the last table with any. */
+  private columns: readonly string[] = [];
   private pendingSend: ReturnType<typeof setTimeout> | undefined;
 
   constructor(private readonly host: Host) {}
@@ -126,6 +128,7 @@ export class PanelModel {
         // A row that comes back, such as a job that has failed again, is not checked any longer.
         const checked = new Set([...(this.state.checked ?? [])].filter((id) => store.byId.has(id)));
         const isFirst = !this.state.taken;
+        if (content.fields) this.columns = content.fields.columns.map(({ id }) => id.slice(FIELD.length));
         this.set({ store, taken: { at, ...content }, skew, checked });
         if (frame) this.changeFrame(frame);
         if (isFirst) this.restoreUnsaved();
@@ -180,7 +183,20 @@ export class PanelModel {
   /** Another tab has other rows, so what narrowed or ordered the old ones is dropped. */
   selectTab(tab: string): void {
     if (tab === (this.state.choices.tab ?? this.state.frame?.tabs?.selected)) return;
-    this.choose({ tab, open: undefined, filter: "", sort: undefined, facets: {} });
+    const filter = this.state.frame?.tabs?.sharesFilter ? this.state.choices.filter : "";
+    this.choose({ tab, open: undefined, filter, sort: undefined, facets: {} });
+  }
+
+  /** Shows the first tab, with a column for one more field before the others. */
+  addColumn(name: string): void {
+    const { search, fields } = this.state.choices;
+    this.selectFirstTab();
+    this.choose({ fields: [...new Set([name, ...(this.columns.length ? this.columns : (fields ?? []))])], ...(search && { search: { ...search, fields: [] } }) });
+  }
+
+  selectFirstTab(): void {
+    const [first] = this.state.frame?.tabs?.all ?? [];
+    if (first) this.selectTab(first.id);
   }
 
   check(rows: readonly string[], isChecked: boolean): void {
@@ -318,6 +334,8 @@ function listNarrowedRows({ store, frame, choices: { filter, facets } }: PanelSt
   if (frame?.filtering === "group") return store.rows;
   return filterRows(store.rows, { filter: frame?.filtering === "find" ? "" : filter, facets });
 }
+
+export const hasGrid = (frame: Frame | undefined): boolean => frame?.body === "grid" || frame?.body === "gridFields";
 
 export const inTrouble = (rows: readonly Row[]): number =>
   rows.reduce((sum, { tone }) => (tone === "error" || tone === "warning" ? sum + 1 : sum), 0);

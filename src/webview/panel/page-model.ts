@@ -1,7 +1,7 @@
 import { KeptView } from "../data/kept-view";
 import type { FromData } from "../data/protocol";
 import type { PageCommands } from "../shared/page-commands";
-import { PanelModel, type SavedState } from "./model";
+import { hasGrid, PanelModel, type SavedState } from "./model";
 import { clearPanelFilter, refreshPanel, runItemAction } from "./panel-commands";
 import type { Choices, FromPanel, ToPage } from "./protocol/messages";
 
@@ -26,7 +26,7 @@ export class PageModel {
   readonly commands: PageCommands = {
     itemAction: (command) => runItemAction(this.model, command),
     refresh: () => refreshPanel(this.model),
-    clearFilter: () => (this.model.state.frame?.hasGrid ? this.grid.clearFilter() : clearPanelFilter(this.model)),
+    clearFilter: () => (hasGrid(this.model.state.frame) ? this.grid.clearFilter() : clearPanelFilter(this.model)),
   };
 
   /** @param draw replaces all that the page shows */

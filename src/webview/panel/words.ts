@@ -1,4 +1,5 @@
 import { COUNT_WORDS } from "../shared/count";
+import { FIELD_WORDS } from "../shared/fields";
 import { translate } from "../shared/text";
 import { SEARCH_WORDS } from "./search/words";
 
@@ -8,6 +9,7 @@ import { SEARCH_WORDS } from "./search/words";
  */
 export const WORDS = {
   ...COUNT_WORDS,
+  ...FIELD_WORDS,
   ...SEARCH_WORDS,
   filter: translate("Filter"),
   clearFilter: translate("Clear Filter"),

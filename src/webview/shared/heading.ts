@@ -79,6 +79,8 @@ export interface Tabs {
   readonly all: readonly Tab[];
   /** The ID of the tab whose content is shown. */
   readonly selected: string;
+  /** True: all tabs show the same rows, so the filter stays when another is chosen. */
+  readonly sharesFilter?: boolean;
 }
 
 export interface Tab {

@@ -20,6 +20,8 @@ export interface ColumnSummary {
   readonly columns: readonly SummarizedColumn[];
   /** The number of files that the statistics cover. */
   readonly files: number;
+  /** The rows of the whole table, once all its files are read, and unless some rows are deleted or skipped. */
+  readonly rows?: number;
   /** False if there are further files. */
   readonly isAll: boolean;
   readonly gaps: readonly Gap[];
@@ -69,7 +71,8 @@ export async function* summarizeColumns(
       if (one.skipped) gaps = mergeGaps([...gaps, one.skipped]);
     }
     const columns = layout.columns.map(({ name, type }, at) => ({ name, type, ...merged[at]?.statistics }));
-    yield { columns, files: read, isAll, gaps: [...parts.gaps, ...gaps] };
+    const all = [...parts.gaps, ...gaps];
+    yield { columns, files: read, isAll, gaps: all, ...(isAll && !all.length && { rows: Number(rows) }) };
   }
 }
 

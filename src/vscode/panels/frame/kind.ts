@@ -109,6 +109,8 @@ export interface PanelSubscription<S> extends Subscription<S> {
    * @param isAlways True to also allow the traces of the place's connection permanently.
    */
   more?(place: string, isAlways?: boolean): void;
+  /** Stops reading fields, or reads the rest of them. */
+  readFields?(reads: boolean): void;
   /** Drops what was read at or below a place that was created again, and reads it anew. */
   startAfresh?(place: Address): void;
   /** Reads the rows again if an edit has written one of these records into their place. */

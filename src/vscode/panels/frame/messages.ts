@@ -112,6 +112,8 @@ const message = v.variant("type", [
     }),
     isRestored: v.fallback(v.boolean(), false),
   }),
+  v.object({ type: v.literal("narrow"), condition: string }),
+  v.object({ type: v.literal("readFields"), reads: v.boolean() }),
   v.object({ type: v.literal("action"), action: string, row: string }),
   v.object({ type: v.literal("add"), values: v.record(string, string) }),
   v.object({ type: v.literal("edit"), row: string, column: string, before: string, text: string }),

@@ -21,7 +21,7 @@ import { ServerEvents } from "./server-events";
 import { type StoppedServer, toStatus } from "./status";
 import { hasContent, TableWriter } from "./table-writer";
 import { type AnyKind, selectTab } from "./tabs/select-tab";
-import { filterByCell } from "./values/cell-filter";
+import { filterByCell, filterByCondition } from "./values/cell-filter";
 import { requireText } from "./values/cell-value";
 import { type Delivery, ShownTable } from "./values/shown-table";
 
@@ -210,6 +210,12 @@ export class PanelController<S> {
       case "more":
         this.subscription?.more?.(message.place, message.isAlways);
         break;
+      case "narrow":
+        this.narrow(message.condition);
+        break;
+      case "readFields":
+        this.subscription?.readFields?.(message.reads);
+        break;
       case "action":
         this.act(message.action, message.row);
         break;
@@ -337,6 +343,13 @@ export class PanelController<S> {
         await this.kind.act(action, row, this.connection, snapshot, this.view().reader);
         if (this.kind.editActions?.includes(action)) this.host.refocus?.();
       });
+  }
+
+  /** Shows the rows behind a figure of another tab, which is about all matches and not about a count's group. */
+  private narrow(condition: string): void {
+    const { frame, choices } = this;
+    const search = choices.search && { ...choices.search, count: undefined };
+    this.show({ ...filterByCondition(condition, frame?.filtering, { ...choices, search }), tab: frame?.tabs?.all[0]?.id });
   }
 
   /** The tab is passed on even if the page has chosen it, since the other page might choose another. */

@@ -1,4 +1,5 @@
 import type { ToData } from "../../data/protocol";
+import type { FieldsView } from "../../shared/fields";
 import type { Action, Heading, Tabs } from "../../shared/heading";
 import type { Words } from "../words";
 import type { Overview } from "./overview";
@@ -63,6 +64,8 @@ interface ContentFacts {
   readonly suggested?: string;
   readonly scan?: Scan;
   readonly search?: SearchView;
+  /** The content of the Fields tab. */
+  readonly fieldsView?: FieldsView;
   readonly missing: readonly Sentence[];
 }
 
@@ -74,6 +77,9 @@ interface ContentFacts {
  * - `group`: it also groups them, so the webview shows all that it gets.
  */
 export type Filtering = "search" | "find" | "select" | "group";
+
+/** The ID of the tab whose `Frame.body` is "grid". */
+export const GRID_TAB = "rows";
 
 /** What surrounds the rows of a panel. It is sent again when it has changed. */
 export interface Frame {
@@ -100,8 +106,12 @@ export interface Frame {
   readonly words: Words;
   /** The user's locale as a BCP 47 tag. */
   readonly locale: string;
-  /** True if the grid of the table editor replaces the toolbar, the table and the details. */
-  readonly hasGrid?: boolean;
+  /**
+   * What replaces the table and the details.
+   * - `fields`: the content's `fieldsView`.
+   * - `grid`, `gridFields`: the rows or the fields of the table editor, with its toolbar.
+   */
+  readonly body?: "fields" | "grid" | "gridFields";
   /** How the host narrows the rows. If it is absent, the webview has all rows and filters them itself. */
   readonly filtering?: Filtering;
   readonly search?: SearchControls;
@@ -245,6 +255,10 @@ export type FromPanel =
   | { readonly type: "search"; readonly query: Query; readonly isRestored: boolean }
   /** Continues the search of a place that has found enough or has paused. */
   | { readonly type: "more"; readonly place: string; readonly isAlways?: boolean }
+  /** Shows the rows of the first tab that also meet a condition. */
+  | { readonly type: "narrow"; readonly condition: string }
+  /** Stops reading fields, or reads the rest. */
+  | { readonly type: "readFields"; readonly reads: boolean }
   | { readonly type: "action"; readonly action: string; readonly row: string }
   | ({ readonly type: "edit" } & CellEdit)
   | { readonly type: "add"; readonly values: NewValues }

@@ -19,7 +19,9 @@ export function SearchTools(props: LinesProps) {
   const { choices, taken, status } = state;
   const { words, search: { profiler, withoutRange, withoutCount } = {} } = frame;
   const { search = EVERYTHING } = choices;
-  const { conditions, key, count } = search;
+  const { conditions, key } = search;
+  const showsFields = frame.body === "fields";
+  const count = showsFields ? undefined : search.count;
   const [listsPlaces, setListsPlaces] = useState(false);
   const change = (to: Partial<SearchChoices>) => model.search({ ...search, ...to });
   // A count has no rows to take fields from, so those of the last rows are offered.
@@ -43,7 +45,7 @@ export function SearchTools(props: LinesProps) {
             onChoose={(fields) => model.choose({ fields, search: { ...search, fields: [] } })}
           />
         )}
-        {withoutCount ? null : <CountMenu fields={[...new Set([...seen.current, "key", "value"])]} {...counting} />}
+        {withoutCount || showsFields ? null : <CountMenu fields={[...new Set([...seen.current, "key", "value"])]} {...counting} />}
         {profiler ? (
           <button
             type="button"
@@ -54,10 +56,11 @@ export function SearchTools(props: LinesProps) {
             {profiler.summary}
           </button>
         ) : null}
+        {showsFields ? null : (<>
         <SearchStatus {...props} listsPlaces={listsPlaces} onListPlaces={setListsPlaces} />
         <div class="tools-end">
           <TableButtons {...props} />
-        </div>
+        </div></>)}
       </div>
       {conditions.length || key || count ? (
         <ul class="tools conditions">

@@ -27,7 +27,7 @@ export type PageTabs<S> = readonly [PageTab<S>, ...PageTab<S>[]];
 export interface TabbedKind<S> extends PageKind<S>, Pick<TabKind<S>, "act"> {
   /** It is called often, so a tab builds its rows only when it is asked for them. */
   listTabs(address: Address, snapshot?: S): PageTabs<S>;
-  /** Present if the frame of a tab has `hasGrid`. */
+  /** Present if the `body` of a tab is the grid. */
   createGrid?(address: Address, post: PostToGrid): Promise<PageGrid>;
   /** Completes the frame of the chosen tab. */
   addHeading(frame: TabFrame, ...request: FrameRequest<S>): FrameParts;

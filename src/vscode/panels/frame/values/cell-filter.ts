@@ -22,7 +22,7 @@ export interface ChosenCell {
 export function filterByCell(
   { row, column, value }: ChosenCell,
   { filtering, columns }: Pick<Frame, "filtering" | "columns">,
-  { search = EVERYTHING, filter }: Pick<Choices, "search" | "filter">,
+  choices: Pick<Choices, "search" | "filter">,
 ): InitialChoices {
   const facet = row.facets?.[column];
   if (facet?.length === 1) return { facets: { [column]: facet } };
@@ -33,9 +33,8 @@ export function filterByCell(
     if (isName && shown) return { filter: row.search ?? shown.replace(/^…/, "") };
   }
   const condition = value?.field && !value.isPart ? formatEquals(shorten(value.field), value.value) : value?.condition;
-  if (condition && filtering === "search")
-    return { search: { ...search, conditions: [...new Set([...search.conditions, condition])] } };
-  if (condition && filtering === "find") return { filter: addCondition(filter, condition) };
+  if (condition && (filtering === "search" || filtering === "find"))
+    return filterByCondition(condition, filtering, choices);
   throw new Failure({
     code: "unsupported",
     what: value?.field
@@ -45,6 +44,16 @@ export function filterByCell(
         : text("The cell has no value."),
     fix: text("Type a part of the value into the box above the table."),
   });
+}
+
+export function filterByCondition(
+  condition: string,
+  filtering: Frame["filtering"],
+  { search = EVERYTHING, filter }: Pick<Choices, "search" | "filter">,
+): InitialChoices {
+  return filtering === "search"
+    ? { search: { ...search, conditions: [...new Set([...search.conditions, condition])] } }
+    : { filter: addCondition(filter, condition) };
 }
 
 /** `value.city` as `city`, unless that name means something else, as `offset` does. */

@@ -1,7 +1,8 @@
 import { type Address, child, containsAddress, formatAddress } from "../../../../core/address";
-import { render, text } from "../../../../core/text";
+import { render, type Text, text } from "../../../../core/text";
 import type { DiskSnapshot } from "../../../../features/disk-usage/disk-task";
 import { diskUsage as feature } from "../../../../features/features";
+import type { Frame } from "../../../../webview/panel/protocol/messages";
 import { localize } from "../../../localize";
 import { copy } from "../../../notifications";
 import { openDocument, PREVIEW, SHOW_ROWS, toUri } from "../../../uris";
@@ -10,7 +11,6 @@ import { addPanel } from "../../frame/feature";
 import { NO_ROWS } from "../../frame/kind";
 import type { Panels } from "../../frame/panels";
 import type { PageTab, TabbedKind } from "../../frame/tabs/select-tab";
-import { createColumnsTab } from "./columns-tab";
 import { createFilesTab } from "./files-tab";
 import { GO_UP, writeHeading } from "./heading";
 import { copyPath, listOffers, type OfferContext } from "./offers";
@@ -34,14 +34,16 @@ export function activateDirectory(context: FeatureContext): void {
 }
 
 /** Its rows, details and exports come from `createGrid`. */
-const ROWS_TAB: PageTab<DirectorySnapshot> = {
-  id: TABS.rows,
-  label: text("Rows"),
-  frame: () => ({ hasGrid: true, columns: [], actions: [], noRows: "" }),
+const createGridTab = (id: string, label: Text, body: Frame["body"]): PageTab<DirectorySnapshot> => ({
+  id,
+  label,
+  frame: () => ({ body, columns: [], actions: [], noRows: "" }),
   table: async ({ takenAt }) => ({ ...NO_ROWS, takenAt }),
   details: () => undefined,
   exported: () => ({ header: [], lines: [] }),
-};
+});
+
+const DATA_TABS = [createGridTab(TABS.rows, text("Rows"), "grid"), createGridTab(TABS.fields, text("Fields"), "gridFields")];
 
 function createPage(
   context: OfferContext,
@@ -92,8 +94,7 @@ function createPage(
     },
     listTabs: (_directory, snapshot) => [
       createFilesTab(snapshot),
-      { ...ROWS_TAB, isHidden: !hasData(snapshot) },
-      createColumnsTab(snapshot),
+      ...DATA_TABS.map((tab) => ({ ...tab, isHidden: !hasData(snapshot) })),
       createOpenFilesTab(snapshot),
     ],
     addHeading(frame, reader, directory, snapshot) {
@@ -116,7 +117,6 @@ function createPage(
       const command = snapshot?.openFiles?.value?.command;
       if (action.startsWith(GO_UP)) goUp(directory, Number(action.slice(GO_UP.length)), snapshot);
       else if (action === "measure") snapshot?.reading.measure();
-      else if (action === "readAll") snapshot?.reading.readAllFooters();
       else if (action === "copyCommand" && command) await copy(command, localize(text("Copied")));
       else if (row === "")
         await listOffers(context, directory, snapshot)

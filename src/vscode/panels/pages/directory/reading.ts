@@ -1,12 +1,10 @@
 // What the page of a directory reads. The listing comes first, and its sizes follow. The facts of the heading wait for
-// the end of the listing, and whatever opens a file waits until the user chooses Rows or Columns.
+// the end of the listing, and whatever opens a file waits until the user chooses Rows or Fields.
 import { type Address, containsAddress, toParentAddress } from "../../../../core/address";
 import type { OpenFiles, Quota } from "../../../../core/contract/disk-usage";
 import { isComplete } from "../../../../core/coverage";
 import { asFailure, Failure } from "../../../../core/failure";
 import { DecodeError } from "../../../../decoders/budget";
-import type { Table } from "../../../../decoders/table";
-import type { ColumnSummary } from "../../../../decoders/tables/directory/column-summary";
 import type { FileEntry } from "../../../../decoders/tables/directory/files";
 import type { DirectorySummary } from "../../../../decoders/tables/directory/summary";
 import { findTable, type TableRoot } from "../../../../decoders/tables/lake/table-root";
@@ -17,15 +15,14 @@ import type { MonitorState } from "../../../../features/subscription";
 import type { Observer } from "../../../../observer/observer";
 import { type DirectorySurvey, surveyDirectory } from "../../../../observer/pages/directory-survey";
 import { clusterFolder } from "../../../../systems/kit/cluster-files";
-import type { Choices } from "../../../../webview/panel/protocol/messages";
+import { type Choices, GRID_TAB } from "../../../../webview/panel/protocol/messages";
 import type { PanelSubscription } from "../../frame/kind";
 
-export const TABS = { files: "files", rows: "rows", columns: "columns", openFiles: "openFiles" } as const;
+/** Panels store these IDs. */
+export const TABS = { files: "files", rows: GRID_TAB, fields: "columns", openFiles: "openFiles" } as const;
 
 /** The time between two updates of the page during a scan. */
 const UPDATE_INTERVAL_MS = 500;
-/** Further footers are read only on request. */
-export const MAX_FOOTERS = 100;
 
 /** The state of one read beside the listing. A running read may already have a part of its value. */
 export interface ReadState<T> {
@@ -34,33 +31,27 @@ export interface ReadState<T> {
   readonly isRunning?: boolean;
 }
 
-export interface DirectoryColumns extends Pick<Table, "columns" | "facts"> {
-  /** Absent for a format whose statistics are not read. */
-  readonly summary?: ColumnSummary;
-}
-
 interface SideValues {
   readonly survey: DirectorySurvey;
   readonly root: TableRoot | undefined;
   readonly log: DirectorySummary;
   readonly quotas: readonly Quota[] | undefined;
-  readonly columns: DirectoryColumns;
   readonly openFiles: OpenFiles;
 }
 
 type SideStates = { readonly [Name in keyof SideValues]?: ReadState<SideValues[Name]> };
 
 export interface DirectorySnapshot extends DiskSnapshot, SideStates {
-  /** True once the user has chosen Rows or Columns. */
+  /** True once the user has chosen Rows or Fields. */
   readonly readsData: boolean;
   /** True once the user has asked for sizes, here or in the directory that the page showed before. */
   readonly wantsSizes?: boolean;
-  readonly reading: Pick<DirectoryReading, "measure" | "readAllFooters" | "listOpenFiles">;
+  readonly reading: Pick<DirectoryReading, "measure" | "listOpenFiles">;
 }
 
 export type DirectoryStart = Partial<DiskSnapshot> & Pick<DirectorySnapshot, "wantsSizes">;
 
-/** Whether the page has the tabs Rows and Columns. */
+/** Whether the page has the tabs Rows and Fields. */
 export const hasData = (snapshot?: DirectorySnapshot): boolean =>
   Boolean(snapshot?.readsData || snapshot?.survey?.value?.hasData || snapshot?.root?.value);
 
@@ -75,7 +66,6 @@ export class DirectoryReading implements PanelSubscription<DirectorySnapshot> {
   private isOutdated = false;
   private readsData = false;
   private wantsSizes: boolean;
-  private maxFooters = MAX_FOOTERS;
 
   /** The `DirectoryStart` has what the page has read before the user went up or down to this directory. */
   constructor(
@@ -107,8 +97,7 @@ export class DirectoryReading implements PanelSubscription<DirectorySnapshot> {
   choose({ tab }: Pick<Choices, "tab">): void {
     if (tab === this.tab) return;
     this.tab = tab;
-    this.readsData ||= tab === TABS.rows || tab === TABS.columns;
-    if (this.running.has("columns")) this.forget("columns");
+    this.readsData ||= tab === TABS.rows || tab === TABS.fields;
     if (!this.isHidden) this.update();
   }
 
@@ -144,12 +133,6 @@ export class DirectoryReading implements PanelSubscription<DirectorySnapshot> {
     this.restart(new Measurement(this.observer.diskUsage, this.directory));
   }
 
-  readAllFooters(): void {
-    this.maxFooters = Number.POSITIVE_INFINITY;
-    this.forget("columns");
-    this.update();
-  }
-
   listOpenFiles(): void {
     if (!this.running.has("openFiles")) this.forget("openFiles");
     this.start("openFiles", (signal) => this.observer.diskUsage.listOpenFiles(this.directory, signal));
@@ -170,7 +153,6 @@ export class DirectoryReading implements PanelSubscription<DirectorySnapshot> {
 
   private restart(measurement: Measurement): void {
     this.forgetAll();
-    this.maxFooters = MAX_FOOTERS;
     this.measurement = measurement;
     this.scan.refresh();
   }
@@ -186,7 +168,6 @@ export class DirectoryReading implements PanelSubscription<DirectorySnapshot> {
   private startDue(): void {
     const { observer, directory, measurement } = this;
     const { diskUsage } = observer;
-    if (this.tab === TABS.columns) this.start("columns", (signal) => this.readColumns(signal));
     if (!measurement.isFullyListed) return;
     const folder = clusterFolder(directory, observer);
     this.start("survey", (signal) => surveyDirectory(diskUsage, directory, [...measurement.rows.values()], signal));
@@ -199,25 +180,6 @@ export class DirectoryReading implements PanelSubscription<DirectorySnapshot> {
     // Asking for quotas walks the whole subtree, which fails or times out if that of a child did.
     if (!measurement.onlyLists && isComplete(measurement.coverage) && toParentAddress(directory))
       this.start("quotas", async (signal) => (await diskUsage.measure(directory, signal))?.quotas);
-  }
-
-  private async readColumns(signal: AbortSignal): Promise<DirectoryColumns> {
-    const { observer, directory } = this;
-    const { openTableAtAddress } = await import("../../../../observer/tables/open-table");
-    const { summarizeColumns } = await import("../../../../decoders/tables/directory/column-summary");
-    const rules = observer.profiles.rulesFor(directory.profile);
-    const { columns, facts, format } = (await openTableAtAddress(directory, observer, signal, rules)).table;
-    let value: DirectoryColumns = { columns, facts };
-    if (!format.includes("parquet")) return value;
-    let reportedAt = Date.now();
-    for await (const summary of summarizeColumns(...clusterFolder(directory, observer), signal)) {
-      value = { columns, facts, summary };
-      if (summary.files >= this.maxFooters) break;
-      if (Date.now() - reportedAt < UPDATE_INTERVAL_MS) continue;
-      reportedAt = Date.now();
-      this.report("columns", { value, isRunning: true }, signal);
-    }
-    return value;
   }
 
   /** Does nothing if that read has already been started. */

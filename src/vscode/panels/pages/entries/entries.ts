@@ -30,6 +30,7 @@ import type { PanelKind } from "../../frame/kind";
 import type { MatchWaits } from "../../frame/match-waits";
 import type { Panels } from "../../frame/panels";
 import { TableWriter } from "../../frame/table-writer";
+import { createFieldsHost } from "../search/page/page-host";
 import { askStart } from "./ask-start";
 import { saveCell } from "./cell-edit";
 import { EntryBells } from "./entry-bell";
@@ -40,6 +41,7 @@ import { EntryGroups } from "./entry-groups";
 import { entryTable } from "./entry-rows";
 import { listEntryMatches, readEntryCell } from "./entry-values";
 import { PreferredForm } from "./preferred-form";
+import { withStreamFields } from "./stream-fields";
 
 interface OpenPage {
   readonly address: Address;
@@ -83,7 +85,7 @@ export function activateEntries(context: FeatureContext, waits: MatchWaits): voi
       report: context.report,
     });
   const panels: Panels<FollowedSnapshot> = addPanel({ ...context, addCommands }, feature, {
-    kind: entriesPanel(context, open, form, createBells),
+    kind: withStreamFields(entriesPanel(context, open, form, createBells), createFieldsHost(context)),
     noConnection: text("No profile has a Redis connection."),
     wanted(address) {
       refresh(address);

@@ -18,10 +18,12 @@ import type { InitialChoices } from "../../frame/kind";
 import { type MatchWaits, reportMatch } from "../../frame/match-waits";
 import { keptSearch } from "../../frame/messages";
 import type { Panels } from "../../frame/panels";
+import { withFields } from "./fields/with-fields";
 import { runFindEverywhere } from "./find-everywhere";
 import { jobCommands } from "./job-commands";
 import { createKindFinder } from "./kinds/kinds";
 import { AwaitedRecord } from "./page/awaited-record";
+import { describeFields } from "./page/page-fields";
 import { createPageHost } from "./page/page-host";
 import { FIRST_TAB, type PageSnapshot } from "./page/page-search";
 import type { KindHost } from "./page/search-kind";
@@ -56,7 +58,7 @@ export function activateSearch(context: FeatureContext, lag: LagService, waits: 
   };
   const findKind = createKindFinder(host);
   const panels: Panels<PageSnapshot> = addPanel(context, feature, {
-    kind: createSearchPage(findKind, host),
+    kind: withFields(createSearchPage(findKind, host), describeFields(host)),
     noConnection,
     wanted: initialChoices,
     live: (address) => ({ ...FIRST_TAB, search: { ...keptConditions(address), live: true } }),

@@ -15,6 +15,7 @@ import {
 import type { Choices } from "../../../../../webview/panel/protocol/messages";
 import { type Query, type SearchChoices, WHOLE_HISTOGRAM } from "../../../../../webview/panel/protocol/search";
 import type { InitialChoices, PanelSubscription } from "../../../frame/kind";
+import type { FieldsHost } from "../fields/fields-search";
 import type { EndWait } from "../reading/match-notifier";
 import type { Pausing } from "../reading/panel-search";
 import type { PlacesSnapshot } from "../reading/snapshot";
@@ -22,16 +23,13 @@ import { findScope } from "./page-histogram";
 
 /** What a page needs of the editor. */
 export interface PageHost
-  extends Pick<PageReadingParts, "sessions" | "lag" | "lagIntervalMs" | "isProduction" | "clock"> {
+  extends FieldsHost, Pick<PageReadingParts, "lag" | "lagIntervalMs" | "isProduction" | "clock"> {
   /** Calls the listener when records were sent again, which their rows show. Returns a function that removes it. */
   onDidSend?(listener: () => void): () => void;
-  /** Expressions: what fulfils one of them is hidden. */
-  listHidingRules(): readonly string[];
   /** Called when a hidden page begins to wait for a new match. */
   beginWait?(address: Address, query: Query): EndWait;
   /** Gets each new state of a page. */
   onDidRead?(address: Address, state: MonitorState<PageSnapshot>): void;
-  saveAllowTrace?(place: Address): void;
   mayPoll(address: Address): boolean;
   runEdit(id: string, target: Address, answers: Answers): Promise<void>;
   showLag(group: Address): Promise<void>;

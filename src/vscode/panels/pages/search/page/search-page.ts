@@ -28,7 +28,8 @@ export function createSearchPage(findKind: FindKind, host: PageHost): TabbedKind
     findKind(address, { places: snapshot?.wanted?.places ?? [] });
 
   function listTabs(address: Address, snapshot?: PageSnapshot): PageTabs<PageSnapshot> {
-    const { label = TITLE, consumers, tabs = [] } = findPage(address) ?? {};
+    const { page, hasKeyTable } = findPlaceOffer(host.sessions, address) ?? {};
+    const { label = hasKeyTable ? text("Keys") : TITLE, consumers, tabs = [] } = page ?? {};
     return [
       { ...createSearchTab(findShownKind(address, snapshot)), id: SEARCH_TAB, label },
       ...(consumers ? [createConsumersTab(host, address, consumers.edits, snapshot?.page?.consumers)] : []),
@@ -84,7 +85,7 @@ export function createSearchPage(findKind: FindKind, host: PageHost): TabbedKind
       const { heading = createSearchTab(kind).frame(reader, address, snapshot, choices).heading } = frame;
       const isSearch = frame.filtering === "search";
       if (!tabs || (isSearch && !isOnlyPlace(address, choices?.search))) return { ...frame, heading };
-      const facts = listPageFacts(new TableWriter(reader), kind, snapshot);
+      const facts = findPage(address) ? listPageFacts(new TableWriter(reader), kind, snapshot) : heading.facts;
       return { ...frame, tabs, heading: { ...heading, facts }, ...(!isSearch && { updates: "onRequest" }) };
     },
     act(action, row, address, snapshot, reader) {

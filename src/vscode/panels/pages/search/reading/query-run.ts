@@ -14,6 +14,7 @@ import type { Query } from "../../../../../webview/panel/protocol/search";
 import { findSearchOffer, findUnit, isTransient } from "../../../frame/place-offer";
 import { findHint } from "./hints";
 import { PanelCount } from "./panel-count";
+import { PanelSink } from "./panel-sink";
 import { buildPlan, pickConditions } from "./queries";
 import { compileRowQuery, type RowQuery } from "./row-query";
 import type { PlacesSnapshot, Reading } from "./snapshot";
@@ -32,7 +33,9 @@ interface QueryRunParts extends Pick<RunningSearchParts, "changed" | "clock"> {
   readonly loaded?: QueryRun;
   readonly step: Sessions["searchStep"];
   /** Called when a count has a new list of groups. */
-  onListed(): void;
+  onListed?(): void;
+  /** Takes the matches instead of the rows or the count that the query asks for. */
+  readonly sink?: PanelSink["sink"];
 }
 
 /** Whether a page offers Live: for a log, a collection, or the keys of a database or prefix. */
@@ -41,9 +44,9 @@ export function canFollow(sessions: Sessions, place: Address): boolean {
   return Boolean(offer?.follows?.(place) || offer?.hasEntries?.(place) || offer?.placeAt?.(place)?.hasKeyTable);
 }
 
-/** One query at work: a `RunningSearch` in each of its places, which finds rows or counts groups. */
+/** One query at work: a `RunningSearch` in each of its places, which finds rows or fills a sink. */
 export class QueryRun {
-  private readonly matcher: RowQuery | PanelCount;
+  private readonly matcher: RowQuery | PanelSink;
   private readonly plan: SearchPlan;
   private readonly searches: readonly { readonly address: Address; readonly search: RunningSearch }[];
   private readonly followers = new Map<Address, Follower>();
@@ -59,28 +62,28 @@ export class QueryRun {
     query: Query,
     private readonly parts: QueryRunParts,
   ) {
-    const { reading, rules, consent, loaded, changed, clock } = parts;
+    const { reading, rules, consent, loaded, changed, clock, sink, onListed = changed } = parts;
     const plan = buildPlan(query);
-    if (query.count && !query.count.group) {
-      const { by, measure } = query.count;
-      this.matcher = new PanelCount({ by, measure }, pickConditions(query), rules, parts.onListed, plan.keys);
-      this.plan = { ...plan, filter: this.matcher.filter, order: "oldest", live: query.live && reading.countsLive };
-    } else {
-      this.matcher = compileRowQuery(query, plan, rules);
-      this.plan = {
-        ...plan,
-        filter: this.matcher.filter,
-        ...reading.request,
-        ...reading.pageRequest,
-      };
-    }
+    const { count } = query;
+    const conditions = pickConditions(query);
+    const matcher = sink
+      ? new PanelSink(sink, conditions, rules, plan.keys)
+      : count && !count.group
+        ? new PanelCount({ by: count.by, measure: count.measure }, conditions, rules, onListed, plan.keys)
+        : compileRowQuery(query, plan, rules);
+    const { filter } = matcher;
+    this.matcher = matcher;
+    this.plan =
+      matcher instanceof PanelSink
+        ? { ...plan, filter, order: "oldest", live: query.live && reading.countsLive }
+        : { ...plan, filter, ...reading.request, ...reading.pageRequest };
     const addresses = query.places.length
       ? query.places.flatMap((place) => parseAddress(place) ?? [])
       : [parts.address];
     this.searches = addresses.map((address) => {
       const own = {
         ...this.plan,
-        sink: this.count?.createSink(),
+        sink: matcher instanceof PanelSink ? matcher.createSink() : undefined,
         ...(consent.hasContinued(address) && { allowTrace: true }),
       };
       const search = new RunningSearch(own, {
@@ -154,8 +157,8 @@ export class QueryRun {
       wanted: query,
       places,
       hidden: matcher.hidden(),
-      ...(matcher instanceof PanelCount
-        ? { count: matcher.snapshot(places, isBusy && !paused) }
+      ...(matcher instanceof PanelSink
+        ? { count: this.count?.snapshot(places, isBusy && !paused) }
         : {
             readsValues: matcher.readsValues,
             selectMatches: (place) => ({
