@@ -29,8 +29,8 @@ export interface BatchRequest extends ScanRequest {
   readonly readsToEnd?: boolean;
 }
 
-/** A path of names alone, without brackets or a space at its end. Longer names with dots are not looked for in a cell. */
-const PLAIN_PATH = /^(?:\.[^.[]+){1,16}(?<!\s)$/;
+/** A path of names alone, without brackets, a `*` or a space at its end. Longer names with dots are not looked for in a cell. */
+const PLAIN_PATH = /^(?:\.(?!\*(?:\.|$))[^.[]+){1,16}(?<!\s)$/;
 
 /** The part of a request that reads these paths. */
 export function requestPaths(wanted: readonly ColumnPath[]): Pick<ScanRequest, "columns" | "paths"> {

@@ -119,7 +119,8 @@ export function compileColumnCondition(
     const found = findColumn(path);
     if (!found) return parseField("value.absent");
     const field = parseField(`value.c${found.column}${found.rest}`);
-    paths.set(field.inValue?.path, found);
+    // A path with a `*` has no vector, so `findPath` must not find it.
+    paths.set(field.inValue?.path ?? [], found);
     return { ...field, name: path };
   };
   const condition = compile(columnField);

@@ -431,6 +431,8 @@ export interface TableRemark {
   readonly isGap?: boolean;
   /** The name of a column, if the remark is about its time zone, and so matters only where that column is used. */
   readonly timesIn?: string;
+  /** The name of a column, if the remark says that files declare different types for it. */
+  readonly typesIn?: string;
   /** The encoding, if the remark says that it is a guess. */
   readonly assumedEncoding?: string;
   /** The UTF-16 code units beyond ASCII that were read in that encoding. A masked table has none. */

@@ -1,4 +1,5 @@
 // The grammar of conditions. It has no messages and compares no values, so that it is small enough for a webview.
+import { FIELD_TYPES } from "../values/field-types";
 import type { Lexeme } from "./lexemes";
 
 /** @limit Views | A search expression | {count} characters */
@@ -8,11 +9,11 @@ const MAX_DEPTH = 50;
 export const OPERATORS = ["=", "!=", "<", "<=", ">", ">=", "contains"] as const;
 export type Operator = (typeof OPERATORS)[number];
 
-export const VALUE_TYPES = ["null", "boolean", "number", "text"] as const;
+export const VALUE_TYPES = FIELD_TYPES.map((type) => (type === "string" ? "text" : type));
 export type ValueType = (typeof VALUE_TYPES)[number];
 
 /** Syntax of other query languages, which would silently match nothing if it were taken for a name. */
-const FOREIGN_FIELD = /^-.+:|.[大小等]于.|(?<!\[)\*|[+~^{}]|\.\.|[:.]$|\[(?!(?:\d*|\*)\])/;
+const FOREIGN_FIELD = /^-.+:|.[大小等]于.|(?<![[.])\*|\*[^.[\]]|[+~^{}]|\.\.|[:.]$|\[(?!(?:\d*|\*)\])/;
 
 /** Makes something of each part of a condition, from left to right. */
 export interface ExpressionBuilder<Token, Result> {
@@ -40,7 +41,7 @@ export class GrammarError extends Error {
 
 /** Whether a token is this sign, or this unquoted word in any case. */
 export const isKeyword = (token: Lexeme | undefined, word: string): boolean =>
-  (token?.is === "sign" || token?.is === "word") && token.text.toLowerCase() === word;
+  (token?.is === "sign" || token?.is === "word") && token.text.toLowerCase() === word.toLowerCase();
 
 /** Throws a `GrammarError` if the tokens form no condition. */
 export function parseTokens<Token extends Lexeme, Result>(

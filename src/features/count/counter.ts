@@ -68,7 +68,7 @@ export class Counter implements SearchSink {
     this.needsOnlyFields = !hasConditions(conditions) && this.fields.every(({ inValue }) => inValue);
     this.unseen = new Set(this.fields.keys());
     const readsAll =
-      !usesShortcuts() || conditions.text || fields.some(({ part, isWhole }) => part === "value" && isWhole);
+      !usesShortcuts() || conditions.text || fields.some(({ part, inValue }) => part === "value" && !inValue);
     this.paths = readsAll ? undefined : new Set(fields.flatMap(({ inValue }) => inValue?.id ?? []));
     this.storedPaths = this.paths && [...this.paths, ...fields.flatMap(({ storedPath }) => storedPath ?? [])];
     const needsEachItem = readsAll || conditions.key !== undefined || conditions.keyPattern !== undefined;

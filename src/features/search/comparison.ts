@@ -1,6 +1,7 @@
 import type { Operator, ValueType } from "../../core/expression/grammar";
 import type { TimeZone } from "../../core/input/time";
 import type { Decoded } from "../../core/values/decoded";
+import { findType, openContent } from "../fields/walk";
 import { allOf, anyValue, type Condition, not, type Outline, type Truth } from "./condition";
 import { compileEquality, type ValueFinder } from "./equality";
 import { type Field, isWholeKey } from "./fields";
@@ -81,10 +82,15 @@ function isSet(wrapped: Decoded): boolean {
 const typeOfContent = (value: Decoded) => typeOf(openWrapper(value) ?? openWrapper(withoutTag(value)) ?? value);
 
 /** The condition `field is number`. As in a count, a missing field is null. */
-export const hasType = (field: Field, type: ValueType): Condition =>
-  type === "null"
-    ? not(hasValue(field))
-    : anyValue({ ...field, testedType: type }, (value) => typeOfContent(value) === type, undefined, {
-        ...BY_TYPE,
-        passesList: false,
-      });
+export function hasType(field: Field, type: ValueType): Condition {
+  if (type === "null") return not(hasValue(field));
+  const wanted = type === "text" ? "string" : type;
+  const test = (value: Decoded) => typeOfContent(value) === type || findType(openContent(value)) === wanted;
+  const isPlain = type === "text" || type === "number" || type === "boolean";
+  return anyValue(
+    { ...field, testedType: type },
+    test,
+    undefined,
+    isPlain ? { ...BY_TYPE, passesList: false } : undefined,
+  );
+}

@@ -96,7 +96,7 @@ export interface Field {
   readonly alternative?: Field;
   /** The part of the record that holds it. It is undefined if it is not in the record's bytes, such as the offset. */
   readonly part?: SearchLiteral["parts"][number];
-  /** Reads the field from a decoded value. Only a field inside the value has it. */
+  /** Reads the field from a decoded value. Only a field inside the value has it, unless its path has a `*`. */
   readonly inValue?: {
     readonly path: readonly string[];
     /** The path with dots, as in `ProjectedValue.paths`. */
@@ -137,6 +137,9 @@ export interface Field {
 
 /** Whether a field is the key itself, which may be an encoded name. */
 export const isWholeKey = ({ isWhole, part }: Field): boolean => isWhole === true && part === "key";
+
+/** The part of a path that stands for every member of an object. */
+export const ANY_MEMBER = "*";
 
 const FACTS: ReadonlySet<string> = new Set(["topic", "partition", "offset", "time"]);
 
@@ -266,7 +269,7 @@ function innerField(role: "key" | "value", path: readonly string[]): Field {
   const id = path.join(".");
   return {
     part: role,
-    inValue: role === "value" ? { path, id, read } : undefined,
+    inValue: role === "value" && !path.includes(ANY_MEMBER) ? { path, id, read } : undefined,
     async read(item) {
       if (role === "value" && item.projected?.paths.has(id)) return read(item.projected.value);
       if (!item.lazyValue && item[role] === null) return { values: [] };
@@ -298,6 +301,12 @@ function explainNoNames(item: SearchedItem, role: "key" | "value", value: Decode
       : undefined;
   // The row of a table has no bytes, and its names are real.
   return isNumbered(value) && !item.text(role) && item[role]?.length !== 0 ? BINARY : undefined;
+}
+
+/** Why the fields of a decoded value are unknown, if they are. */
+export function explainUnknownFields(item: SearchedItem, value: Decoded): Undecided | undefined {
+  if (item.problem("value")) return undecoded(item, "value");
+  return isNotJsonRow(value) || (typeof value === "string" && resemblesJson(value)) ? INVALID_JSON : undefined;
 }
 
 /** Whether a value is Protobuf without a schema. It has only field numbers, any of which may be the named field. */
@@ -453,7 +462,8 @@ class PathWalk implements FieldValues {
 
   private descendMap(map: ReadonlyMap<Decoded, Decoded>, { names, index }: Step, at: number): void {
     let next = at;
-    for (const name of names) this.visit(map.get(name), ++next);
+    if (names[0] === ANY_MEMBER) for (const member of map.values()) this.visit(member, at + 1);
+    else for (const name of names) this.visit(map.get(name), ++next);
     if (index !== undefined) this.visit(map.get(index), at + 1);
     if (names[0] !== "$values") this.visit(openWrapper(map), at);
     // ProtoJSON writes the fields of an `Any` beside its type.

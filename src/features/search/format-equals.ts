@@ -10,7 +10,7 @@ import { readBytes } from "./forms/printed-value";
 import { typeOf, unwrap } from "./unwrap";
 import { writtenValue } from "./words";
 
-const PLAIN_PATH = /^(?!not$)[\p{L}_][\p{L}\d_-]*(?:\.[\p{L}\d_-]+|\[\d+\])*(?<!-)$/iu;
+const PLAIN_PATH = /^(?!not$)[\p{L}_][\p{L}\d_-]*(?:\.[\p{L}\d_-]+|\.\*|\[\d+\])*(?<!-)$/iu;
 const CONTROL = /[^ -~\x80-\uffff]/;
 const ESCAPES: Readonly<Record<string, string>> = { "\n": "\\n", "\r": "\\r", "\t": "\\t" };
 
@@ -20,8 +20,8 @@ const ESCAPES: Readonly<Record<string, string>> = { "\n": "\\n", "\r": "\\r", "\
  * @param resolve Finds the fields of items that are not records, such as the columns of a table.
  */
 export function formatEquals(field: string, value: Decoded, resolve = parseField): string | undefined {
-  if (CONTROL.test(field)) return undefined;
-  const name = PLAIN_PATH.test(field) && halfWidth(field) === field ? field : quote(field);
+  const name = formatPath(field);
+  if (name === undefined) return undefined;
   if (value === null) return `${name} is null`;
   // The field may lead through a list, as `items.sku` does. It then has these items, but not the list itself.
   const items: readonly Decoded[] = Array.isArray(value) ? value.filter((item) => item !== null) : [];
@@ -34,6 +34,12 @@ export function formatEquals(field: string, value: Decoded, resolve = parseField
     if (condition.length > MAX_EXPRESSION_LENGTH || !accepts(comparison, item, resolve)) return undefined;
   }
   return condition;
+}
+
+/** A path as a condition writes it. Undefined if it has control characters. */
+export function formatPath(path: string): string | undefined {
+  if (CONTROL.test(path)) return undefined;
+  return PLAIN_PATH.test(path) && halfWidth(path) === path ? path : quote(path);
 }
 
 function formatOperand(wrapped: Decoded): string {

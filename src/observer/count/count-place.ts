@@ -46,11 +46,8 @@ export async function countPlace(
   const { by, measure } = counter.query;
   const counted = measure === undefined ? by : [...by, measure];
   const masked = mask && new MaskedSearch((at) => maskAt(observer, mask, at), address, counter.conditions, counted);
-  // The places of a profile have not been looked up yet.
-  const isTable = query.item
-    ? query.isTable
-    : allowsRows(query) && address.path.length > 0 && (await observer.isTabular(address, signal));
-  if (!isTable) return countItems(observer, address, counter, request, signal, masked);
+  if (!(await hasRows(observer, address, query, signal)))
+    return countItems(observer, address, counter, request, signal, masked);
   try {
     const { table, meter } = await openQueriedTable(observer, address, query, signal, mask);
     let hint: Text | undefined;
@@ -67,7 +64,12 @@ export async function countPlace(
   }
 }
 
-/** A search that pauses is continued until it makes no progress, as with a broker that is down. */
+/** Whether the items of a query are the rows of a table. The places of a profile have not been looked up yet. */
+export const hasRows = async (observer: Observer, address: Address, query: Query, signal: AbortSignal) =>
+  query.item
+    ? query.isTable
+    : allowsRows(query) && address.path.length > 0 && (await observer.isTabular(address, signal));
+
 async function countItems(
   observer: Observer,
   address: Address,
@@ -89,6 +91,17 @@ async function countItems(
         prepare: (item) => counter.prepare(item),
         addProjected: counter.addProjected,
       };
+  return fillSink(observer, address, { filter, sink }, request, signal);
+}
+
+/** Runs a search into a sink. One that pauses is continued until it makes no progress, as with a broker that is down. */
+export function fillSink(
+  observer: Observer,
+  address: Address,
+  { filter, sink }: Pick<SearchRequest, "filter" | "sink">,
+  request: CountRequest,
+  signal: AbortSignal,
+): Promise<CountedPlace> {
   const { query, allowTrace, screen } = request;
   const search = { ...query.source, allowTrace, screen, filter, sink, order: "oldest", limit: 1 } as const;
   let paused: SearchStep | undefined;

@@ -37,7 +37,7 @@ export const OUT_OF_GROUPS: Gap = gap(
   ),
 );
 
-const NO_PARTITION = text("No partition with rows matches the condition.");
+export const NO_PARTITION = text("No partition with rows matches the condition.");
 
 /** How long counted rows may wait before they reach the groups. */
 const PROGRESS_MS = 200;
@@ -100,7 +100,7 @@ function findStop({ groups }: Counter, endsAt: number, isAtEnd: boolean): Gap | 
  * Counts the skipped rows by their reason.
  * @param reasons One reason for each skipped row.
  */
-function listRowGaps(reasons: readonly Text[]): readonly Gap[] {
+export function listRowGaps(reasons: readonly Text[]): readonly Gap[] {
   const counts = new Map<Text, number>();
   for (const why of reasons) counts.set(why, (counts.get(why) ?? 0) + 1);
   return [...counts].map(([why, count]) => gap(why, { count, unit: "rows" }));

@@ -58,12 +58,15 @@ export function locateField(
   const column = found && columns[found.column];
   if (!column) throw new Failure({ code: "invalid", what: noColumn(field, names) });
   checkReadable(column);
+  if (!parseField(`value.cell${found.rest}`).inValue) throw refuseField(field, HAS_WILDCARD);
   return { column, path: listSteps(found) };
 }
 
 export function checkReadable({ name, cell }: SparkColumn): void {
   if (listScalarTypes(cell.type).some(({ kind }) => kind === "other")) throw refuseField(name, OTHER_TYPE);
 }
+
+const HAS_WILDCARD = text("Its path has a “*”.");
 
 const listSteps = ({ rest }: ColumnPath): readonly string[] =>
   parseField(`value.cell${rest}`).inValue?.path.slice(1) ?? [];

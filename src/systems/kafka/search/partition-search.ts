@@ -1,6 +1,13 @@
 import { type Address, child } from "../../../core/address";
 import { getOrCreate } from "../../../core/collections/group-by";
-import type { PrintRecord, RecordPrinter, SearchFilter, SearchSink, Undecided } from "../../../core/contract/search";
+import type {
+  CountItem,
+  PrintRecord,
+  RecordPrinter,
+  SearchFilter,
+  SearchSink,
+  Undecided,
+} from "../../../core/contract/search";
 import { isFailure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
 import { greater, lesser } from "../client/offsets";
@@ -147,7 +154,7 @@ export class PartitionSearch implements HitSource {
           opener.keepRecord();
           this.setHead(open, { range: this.range, record, item: item.reset(), found: result, outcome: open.outcome });
           this.pass(record.offset + 1n, record.offset);
-        } else this.settle(open, record.offset, result);
+        } else this.settle(open, record, result);
       } catch (error) {
         if (opener.signal.aborted) throw error;
         if (isFailure(error)) return this.stop(error.what);
@@ -314,13 +321,20 @@ export class PartitionSearch implements HitSource {
   }
 
   /** Moves past a record that is no hit. */
-  private settle(open: OpenBatch, offset: bigint, result: Undecided | (() => void) | undefined): void {
-    const { counted } = this;
+  private settle(
+    open: OpenBatch,
+    { offset, timestamp }: Hit["record"],
+    result: Undecided | CountItem | undefined,
+  ): void {
+    const { counted, range } = this;
     if (typeof result === "object") {
       this.step.skips.addUndecided(result.why);
       this.pass(offset, offset + 1n);
     } else if (result && counted && offset >= counted.next) {
-      result();
+      const locate = () => ({
+        address: child(this.step.criteria.topics, range.topic, `${range.partition}`, `${offset}`),
+      });
+      result(undefined, { time: Number(timestamp), locate });
       counted.next = offset + 1n;
     }
     this.dropCandidate(open);

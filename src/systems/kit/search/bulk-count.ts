@@ -1,3 +1,4 @@
+import { child } from "../../../core/address";
 import type { Gap } from "../../../core/contract/coverage";
 import type { ItemGroup, ProjectedValue, SearchRequest, SearchSink } from "../../../core/contract/search";
 import { gap, mergeGaps } from "../../../core/coverage";
@@ -85,7 +86,8 @@ export class BulkCount {
       const result = typeof match === "string" ? await sink.prepare(item) : match;
       const count = listed.group?.items ?? 1;
       this.items += count;
-      if (typeof result === "function") result(listed.group);
+      if (typeof result === "function")
+        result(listed.group, { locate: () => ({ address: child(this.node.address, listed.name) }) });
       else if (result) {
         this.undecided += count;
         this.addGap(gap(result.why, { count, unit: "items" }));

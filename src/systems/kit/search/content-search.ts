@@ -1,7 +1,15 @@
 import type { Address } from "../../../core/address";
 import type { Gap } from "../../../core/contract/coverage";
 import type { DocumentPart } from "../../../core/contract/document";
-import type { SearchedItem, SearchFilter, SearchHit, SearchRequest, Undecided } from "../../../core/contract/search";
+import type {
+  ItemLocation,
+  ItemOrigin,
+  SearchedItem,
+  SearchFilter,
+  SearchHit,
+  SearchRequest,
+  Undecided,
+} from "../../../core/contract/search";
 import { gap, mergeGaps } from "../../../core/coverage";
 import { TimeSlice } from "../../../core/deadline";
 import { text } from "../../../core/text";
@@ -106,7 +114,7 @@ export class ContentSearch {
       const match = await filter.matches(item);
       if (match === undefined) continue;
       const result = sink && typeof match === "string" ? await sink.prepare(item) : match;
-      if (typeof result === "function") result();
+      if (typeof result === "function") result(undefined, new PartOrigin(this.node.address, part, this.index));
       else if (typeof result === "object") this.noteUndecided(result, content, part, request);
       else {
         const kept = request.values || request.table ? item : new NamedItem(named, keptPart(content, filter), signal);
@@ -262,6 +270,24 @@ export const hitAt = (
 function locateMatch({ contents, locateRow, at }: Part, index: number): Partial<SearchHit> | undefined {
   if (locateRow) return { file: { row: locateRow(index) } };
   return at === undefined ? contents[index]?.entry?.locate() : { part: at };
+}
+
+/** Where a counted content is. Only Fields asks for that. */
+class PartOrigin implements ItemOrigin {
+  constructor(
+    private readonly address: Address,
+    private readonly part: Part,
+    private readonly index: number,
+  ) {}
+
+  get time(): number | undefined {
+    return this.part.contents[this.index]?.entry?.locate().time;
+  }
+
+  locate(): ItemLocation {
+    const { address = this.address, file } = locateMatch(this.part, this.index) ?? {};
+    return { address, ...(file && { row: file.row }) };
+  }
 }
 
 function keptPart(content: Content, { literal }: SearchFilter): Content {

@@ -1,0 +1,127 @@
+// Turns the fields of a tree into a summary, which shares nothing with them.
+import type { Gap } from "../../core/contract/coverage";
+import { gap } from "../../core/coverage";
+import { count, text } from "../../core/text";
+import { type FieldNode, type Level, SEEN_TYPES, TYPE } from "./field-node";
+import { type FieldTree, MAX_DEPTH, MAX_FIELDS } from "./field-tree";
+import { findRareTypes, findStartAndStop } from "./oddities";
+import type { FieldSummary, FieldsSummary, Oddity, Shape, TypeCount } from "./summary";
+import type { Bins } from "./values/bins";
+import type { ValueFigures } from "./values/field-values";
+
+const LIMIT_GAPS = {
+  fields: gap(text("Only the first {0} fields are listed. Narrow the address or the condition.", count(MAX_FIELDS))),
+  size: gap(text("Parts of a value are left out, since it is too large or has more than {0} levels.", MAX_DEPTH)),
+};
+
+const NO_VALUES: ValueFigures = { distinct: { count: 0, isEstimate: false }, top: [] };
+
+/** A path reads these characters as its syntax. */
+const UNREADABLE_NAME = /^$|\[(?:\d*|\*)\]|^\.|\.$|\.\.|^\s|\s$|(?:^|\.)\*(?:\.|$)/;
+
+export interface SummaryContext {
+  readonly items: number;
+  /** The most values in each `top`. */
+  readonly top: number;
+  /** The times of all items. */
+  readonly times: Bins | undefined;
+  /** Whether a name at the top means something else without `value.` before it. */
+  isReserved(name: string): boolean;
+  /** What the reader has noticed about the names at the top. */
+  readonly remarks: ReadonlyMap<string, readonly Oddity[]>;
+  /** True if the names at the top are the columns of a table, which a condition takes as they are. */
+  readonly hasColumns: boolean;
+}
+
+/** Where a field is. */
+type Position = Pick<FieldSummary, "path" | "parent" | "isRepeated" | "isAddressable">;
+
+export const listLimitGaps = ({ limits }: FieldTree): readonly Gap[] => [...limits].map((limit) => LIMIT_GAPS[limit]);
+
+export function summarizeTree(tree: FieldTree, context: SummaryContext): FieldsSummary {
+  const { root } = tree;
+  const fields: FieldSummary[] = [];
+
+  function addChildren(parent: FieldNode, above: Position | undefined): void {
+    for (const field of parent.listChildren()) {
+      // A column is made before its first row is read.
+      if (field.present === 0) continue;
+      const { name } = field;
+      const isCollapsed = field === parent.others;
+      const isColumn = !above && context.hasColumns && !isCollapsed;
+      const prefix = above ? `${above.path}.` : isCollapsed || context.isReserved(name) ? "value." : "";
+      const position: Position = {
+        path: prefix + name,
+        ...(above && { parent: above.path }),
+        isRepeated: isCollapsed || hasLists(field) || (above?.isRepeated ?? hasLists(root)),
+        isAddressable:
+          (above?.isAddressable ?? true) &&
+          (isCollapsed ? parent.members.size === 0 : isColumn || !UNREADABLE_NAME.test(name)),
+      };
+      const { times } = context;
+      const oddities = [
+        ...((above ? undefined : context.remarks.get(name)) ?? []),
+        ...(times ? findStartAndStop(field, parent, position.path, times) : []),
+      ];
+      fields.push(summarizeField(field, position, oddities, context.top));
+      addChildren(field, position);
+    }
+  }
+
+  if (root.present > (root.own.counts[TYPE.object] as number))
+    fields.push(
+      summarizeField(root, { path: "value", isRepeated: hasLists(root), isAddressable: true }, [], context.top),
+    );
+  addChildren(root, undefined);
+  return { items: context.items, fields, shape: toShape(root.own), gaps: listLimitGaps(tree) };
+}
+
+const hasLists = ({ own }: FieldNode): boolean => own.counts[TYPE.list] !== 0;
+
+function summarizeField(field: FieldNode, position: Position, noted: readonly Oddity[], top: number): FieldSummary {
+  const { present, itemCounts, isUntyped, firstSeen, lastSeen } = field;
+  const figures = field.values?.summarize(top) ?? NO_VALUES;
+  // In a column of codes such as postal codes, those with a leading zero are no numbers.
+  const hasCodes = isUntyped && field.values?.hasOnlyCodes;
+  return {
+    ...position,
+    // A condition does not look into the lists in a list.
+    isAddressable: position.isAddressable && !field.own.items?.items,
+    present,
+    nulls: itemCounts[TYPE.null] as number,
+    types: listTypes(field),
+    isUntyped,
+    ...figures,
+    ...(firstSeen <= lastSeen && { firstSeen, lastSeen }),
+    oddities: [...(hasCodes ? [] : findRareTypes(field, position.path)), ...noted],
+  };
+}
+
+function listTypes(field: FieldNode): readonly TypeCount[] {
+  const levels = [...field.listLevels()];
+  return SEEN_TYPES.flatMap((type, index) => {
+    const amount = field.itemCounts[index] as number;
+    const example = levels.find(({ counts }) => counts[index])?.examples[index];
+    return type === "null" || amount === 0 ? [] : { type, count: amount, ...(example && { example }) };
+  }).sort((one, other) => other.count - one.count || Number(other.type === "list") - Number(one.type === "list"));
+}
+
+function toShape({ counts, items, field }: Level): Shape {
+  const { values, others, isOpen } = field;
+  const hasObjects = counts[TYPE.object] !== 0;
+  const members = hasObjects ? [...field.members.values()].filter(({ present }) => present > 0) : [];
+  return {
+    types: Object.fromEntries(SEEN_TYPES.flatMap((type, index) => (counts[index] ? [[type, counts[index]]] : []))),
+    isInteger: counts[TYPE.number] !== 0 && !values?.hasFraction,
+    isTime: counts[TYPE.string] !== 0 && values?.plainStrings === 0,
+    objects: hasObjects ? field.objects : 0,
+    members: members.map(({ name, own }) => ({
+      name,
+      count: own.counts.reduce((sum, amount) => sum + amount),
+      shape: toShape(own),
+    })),
+    ...(items && { items: toShape(items) }),
+    ...(others && hasObjects && { others: toShape(others.own) }),
+    isOpen,
+  };
+}

@@ -1,0 +1,299 @@
+import { clip } from "../../../core/bytes";
+import { readTime } from "../../../core/input/time";
+import { compareNumbers, normalizeNumber } from "../../../core/values/compare-numbers";
+import { Decimal, type Decoded, NumberLiteral } from "../../../core/values/decoded";
+import { decodedLine } from "../../../core/values/decoded-json";
+import type { FieldType } from "../../../core/values/field-types";
+import { compareCodePoints } from "../../search/compare-typed";
+import { unwrap } from "../../search/unwrap";
+import type { FieldSummary, Histogram } from "../summary";
+import { Bins, NUMBER_SCALE, TIME_SCALE } from "./bins";
+import { ValueHash } from "./hash";
+import { type MemoryBudget, toKept, ValueCounts } from "./value-counts";
+
+/** @limit Views | A minimum, maximum or frequent value in Fields | {count} characters */
+const MAX_KEPT_LENGTH = 200;
+const MAX_LISTED_STRINGS = 20;
+/** Numbers with so few digits differ if their doubles do. */
+const MAX_PLAIN_DIGITS = 15;
+/** Larger numbers have no room for the bound of a bar above them. */
+const MAX_BINNED = 1e300;
+const DASH = 0x2d;
+
+const SALTS = { string: 1, number: 2, digits: 3, boolean: 4, objectId: 5, uuid: 6, binary: 7, date: 8, time: 16 };
+
+/** Gives the text of a time, which is only asked for if it is kept. */
+export interface TimeTexts {
+  value(slot: number): Decoded | undefined;
+}
+
+export type ValueFigures = Pick<FieldSummary, "distinct" | "min" | "max" | "mean" | "histogram" | "top" | "strings">;
+
+const hash = new ValueHash();
+
+/** Slicing a concatenation copies it, so the result does not keep a whole record in memory. */
+export const detach = (text: string): string => (text.length < 13 ? text : ` ${text}`.slice(1));
+
+/** Whether bytes begin like `2026-03-04`. */
+export const mayBeTime = (bytes: Uint8Array, start: number, end: number): boolean =>
+  end - start >= 10 && bytes[start + 4] === DASH && bytes[start + 7] === DASH;
+
+/**
+ * The figures of the scalars in one field. In its methods, `item` is the number of the item that has the value, or NaN
+ * for `weight` items that have one value each.
+ */
+export class FieldValues {
+  hasFraction = false;
+  /** The number of strings that are no times. */
+  plainStrings = 0;
+  private readonly counts: ValueCounts;
+
+  private numbers: Bins | undefined;
+  private sum = 0;
+  /** What rounding has taken from `sum` (Neumaier). */
+  private lost = 0;
+  private unbinned = 0;
+  /** The extremes of the numbers that no double stands for. */
+  private minDigits: string | undefined;
+  private maxDigits: string | undefined;
+  private minDouble = Number.POSITIVE_INFINITY;
+  private maxDouble = Number.NEGATIVE_INFINITY;
+
+  private times: Bins | undefined;
+  private zonedTimes = 0;
+  private earliest: Decoded = null;
+  private latest: Decoded = null;
+  /** The slots of new extremes, until `settleTimes` reads them. */
+  private earliestSlot = -1;
+  private latestSlot = -1;
+
+  private texts = 0;
+  private minText: string | undefined;
+  private maxText: string | undefined;
+  private strings: Set<string> | undefined = new Set();
+
+  constructor(budget: MemoryBudget) {
+    this.counts = new ValueCounts(budget);
+  }
+
+  get isEstimate(): boolean {
+    return this.counts.isEstimate;
+  }
+
+  /** Whether it has strings, and both the first and the last of them are digits. */
+  get hasOnlyCodes(): boolean {
+    return /^\d+ \d+$/.test(`${this.minText} ${this.maxText}`);
+  }
+
+  release(): void {
+    this.counts.release();
+  }
+
+  /** Adds a value that is neither null, a list nor an object. */
+  add(type: FieldType, value: Decoded, weight: number, item: number): void {
+    if (typeof value === "string") this.addText("string", value, weight, item);
+    else if (typeof value === "number") this.addDouble(value, weight, item);
+    else if (typeof value === "boolean") this.addBoolean(value, weight, item);
+    else if (value instanceof Decimal) this.addDigits(value.digits, weight, item);
+    else if (type === "binary") this.addBinary(value, weight, item);
+    else if (type === "number") this.addDigits(`${unwrap(value)}`, weight, item);
+    else {
+      const content = unwrap(value);
+      this.addText(type, typeof content === "string" ? content : decodedLine(content), weight, item);
+    }
+  }
+
+  addBoolean(value: boolean, weight: number, item: number): void {
+    hash.ofNumber(Number(value), SALTS.boolean);
+    const entry = this.counts.add(hash.high, hash.low, weight, item);
+    if (entry >= 0) this.counts.keep(entry, toKept("boolean", value));
+  }
+
+  addDouble(value: number, weight: number, item: number): void {
+    // NaN has many bit patterns.
+    hash.ofNumber(Number.isNaN(value) ? Number.NaN : value, SALTS.number);
+    const entry = this.counts.add(hash.high, hash.low, weight, item);
+    if (entry >= 0) this.counts.keep(entry, toKept("number", value + 0));
+    if (value < this.minDouble) this.minDouble = value;
+    if (value > this.maxDouble) this.maxDouble = value;
+    if (!Number.isInteger(value)) this.hasFraction = true;
+    this.measure(value, weight);
+  }
+
+  /** Adds a number with any number of digits. */
+  addDigits(digits: string, weight: number, item: number): void {
+    const double = Number(digits);
+    const isShort = digits.length <= MAX_PLAIN_DIGITS && double !== 0 && Number.isFinite(double);
+    const exact = isShort ? undefined : normalizeNumber(digits);
+    if (!exact || compareNumbers(digits, `${double}`) === 0) {
+      this.addDouble(double, weight, item);
+      return;
+    }
+    hash.ofText(exact.digits, SALTS.digits + 256 * (2 * exact.exponent + Number(exact.sign < 0)));
+    const entry = this.counts.add(hash.high, hash.low, weight, item);
+    const kept = digits.length > MAX_KEPT_LENGTH ? `${double}` : digits;
+    if (entry >= 0) this.counts.keep(entry, toKept("number", toNumber(detach(kept)), kept !== digits));
+    if (this.minDigits === undefined || compareNumbers(kept, this.minDigits) < 0) this.minDigits = detach(kept);
+    if (this.maxDigits === undefined || compareNumbers(kept, this.maxDigits) > 0) this.maxDigits = detach(kept);
+    if (exact.digits.length > exact.exponent) this.hasFraction = true;
+    this.measure(double, weight);
+  }
+
+  private measure(value: number, weight: number): void {
+    if (!(Math.abs(value) <= MAX_BINNED)) {
+      this.unbinned += weight;
+      return;
+    }
+    this.numbers ??= new Bins(NUMBER_SCALE);
+    this.numbers.add(value, weight);
+    const { sum } = this;
+    const part = value * weight;
+    this.sum = sum + part;
+    this.lost += Math.abs(sum) >= Math.abs(part) ? sum - this.sum + part : part - this.sum + sum;
+  }
+
+  /** Adds a string, or the text of a date or an ID. */
+  addText(type: FieldType, value: string, weight: number, item: number): void {
+    const time = value.charCodeAt(4) === DASH && value.charCodeAt(7) === DASH ? readTime(value) : undefined;
+    if (typeof time === "object") {
+      const texts = { value: () => value };
+      const instant = time.wallClock - (time.offset ?? 0) + Math.floor(time.nanos / 1_000) / 1_000;
+      const salt = (type === "date" ? SALTS.date : SALTS.time) + 256 * (time.nanos % 1_000);
+      this.addTime(instant, time.offset !== undefined, weight, item, texts, 0, salt);
+      this.settleTimes(texts);
+      return;
+    }
+    hash.ofText(value, type === "objectId" || type === "uuid" ? SALTS[type] : SALTS.string);
+    const entry = this.countText(type, weight, item);
+    if (entry >= 0 || this.counts.isNew) this.noteText(type, value, entry);
+  }
+
+  /** Adds a string in UTF-8 that is no time. It makes a `string` of it only if that is kept. */
+  addUtf8(bytes: Buffer, start: number, end: number, weight: number, item: number): void {
+    if (hash.ofBytes(bytes, start, end, SALTS.string) > 0x7f) {
+      this.addText("string", bytes.toString(undefined, start, end), weight, item);
+      return;
+    }
+    const entry = this.countText("string", weight, item);
+    if (entry < 0 && !this.counts.isNew) return;
+    const { minText = "", maxText = "" } = this;
+    const isInside = compareAscii(bytes, start, end, minText) > 0 && compareAscii(bytes, start, end, maxText) < 0;
+    if (entry >= 0 || this.strings || !isInside) this.noteText("string", bytes.toString("latin1", start, end), entry);
+  }
+
+  private countText(type: FieldType, weight: number, item: number): number {
+    this.texts += weight;
+    if (type === "string") this.plainStrings += weight;
+    return this.counts.add(hash.high, hash.low, weight, item);
+  }
+
+  private noteText(type: FieldType, whole: string, entry: number): void {
+    const value = clip(whole, MAX_KEPT_LENGTH);
+    const isCut = value !== whole;
+    if (entry >= 0) this.counts.keep(entry, toKept(type, detach(value), isCut));
+    if (this.minText === undefined || compareCodePoints(value, this.minText) < 0) this.minText = detach(value);
+    if (this.maxText === undefined || compareCodePoints(value, this.maxText) > 0) this.maxText = detach(value);
+    if (type === "string" && this.strings && (isCut || this.strings.add(detach(value)).size > MAX_LISTED_STRINGS))
+      this.strings = undefined;
+  }
+
+  /**
+   * Adds a string that is a time. Call `settleTimes` while `texts` is still valid.
+   * @param instant Milliseconds since 1970, with the microseconds as a fraction.
+   */
+  addTime(
+    instant: number,
+    hasZone: boolean,
+    weight: number,
+    item: number,
+    texts: TimeTexts,
+    slot: number,
+    salt = SALTS.time,
+  ): void {
+    hash.ofNumber(Math.round(instant * 1_000), salt + Number(hasZone));
+    const entry = this.counts.add(hash.high, hash.low, weight, item);
+    const isDate = salt % 256 === SALTS.date;
+    if (entry >= 0) this.counts.keep(entry, toKept(isDate ? "date" : "string", detach(`${texts.value(slot)}`)));
+    if (!isDate) this.strings = undefined;
+    if (hasZone) this.zonedTimes += weight;
+    this.times ??= new Bins(TIME_SCALE);
+    if (instant < this.times.min) this.earliestSlot = slot;
+    if (instant > this.times.max) this.latestSlot = slot;
+    this.times.add(instant, weight);
+  }
+
+  settleTimes(texts: TimeTexts): void {
+    if (this.earliestSlot >= 0) this.earliest = detach(`${texts.value(this.earliestSlot)}`);
+    if (this.latestSlot >= 0) this.latest = detach(`${texts.value(this.latestSlot)}`);
+    this.earliestSlot = -1;
+    this.latestSlot = -1;
+  }
+
+  private addBinary(value: Decoded, weight: number, item: number): void {
+    const isBytes = value instanceof Uint8Array;
+    if (isBytes) hash.ofBytes(value, 0, value.length, SALTS.binary);
+    else hash.ofText(decodedLine(value), SALTS.binary);
+    const entry = this.counts.add(hash.high, hash.low, weight, item);
+    if (entry < 0) return;
+    const content = isBytes ? value : readBase64(value);
+    const kept = new Uint8Array(content.subarray(0, MAX_KEPT_LENGTH));
+    this.counts.keep(entry, toKept("binary", kept, content.length > MAX_KEPT_LENGTH));
+  }
+
+  summarize(top: number): ValueFigures {
+    const { counts, strings, numbers, times } = this;
+    const all = {
+      distinct: counts.distinct,
+      top: counts.listTop(top),
+      ...(strings?.size && { strings: [...strings] }),
+    };
+    const numbered = (numbers?.total ?? 0) + this.unbinned;
+    const most = Math.max(numbered, times?.total ?? 0, this.texts);
+    if (most === 0) return all;
+    if (numbered === most) return { ...all, ...this.summarizeNumbers() };
+    if (times?.total !== most) return { ...all, min: this.minText, max: this.maxText };
+    const zones = this.zonedTimes === most ? "all" : this.zonedTimes ? "some" : "none";
+    return { ...all, min: this.earliest, max: this.latest, histogram: { of: "times", zones, bars: times.listBars() } };
+  }
+
+  private summarizeNumbers(): Pick<FieldSummary, "min" | "max" | "mean" | "histogram"> {
+    const { numbers, minDigits, maxDigits, minDouble, maxDouble } = this;
+    const isBelow = minDigits !== undefined && compareNumbers(minDigits, `${minDouble}`) < 0;
+    const isAbove = maxDigits !== undefined && compareNumbers(maxDigits, `${maxDouble}`) > 0;
+    const histogram: Histogram | undefined = numbers && {
+      of: "numbers",
+      bars: numbers.listBars(this.hasFraction ? 0 : 1),
+    };
+    const mean = numbers && !this.unbinned ? (this.sum + this.lost) / numbers.total : Number.NaN;
+    return {
+      ...((isBelow || minDouble <= maxDouble) && {
+        min: isBelow ? toNumber(minDigits) : minDouble + 0,
+        max: isAbove ? toNumber(maxDigits) : maxDouble + 0,
+      }),
+      ...(Number.isFinite(mean) && { mean }),
+      ...(histogram && { histogram }),
+    };
+  }
+}
+
+const toNumber = (digits: string): Decoded => {
+  if (/^[-+]?\d+$/.test(digits)) return BigInt(digits);
+  return /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:e[-+]?\d+)?$/i.test(digits) ? new NumberLiteral(digits) : Number(digits);
+};
+
+/** The bytes of Extended JSON's `$binary`. */
+function readBase64(value: Decoded): Uint8Array {
+  const content = unwrap(value);
+  const base64 = content instanceof Map ? content.get("base64") : content;
+  return Buffer.from(typeof base64 === "string" ? base64 : "", "base64");
+}
+
+/** Negative if ASCII bytes come before a text. */
+function compareAscii(bytes: Uint8Array, start: number, end: number, text: string): number {
+  const length = Math.min(end - start, text.length);
+  for (let at = 0; at < length; at++) {
+    const order = (bytes[start + at] as number) - text.charCodeAt(at);
+    if (order !== 0) return order;
+  }
+  return end - start - text.length;
+}
