@@ -14,6 +14,17 @@ export async function isEmpty(admin: Admin, topic: string, numPartitions: number
   return offsets.every(({ high }) => high === "0");
 }
 
+/**
+ * What only some orders have, for Fields to find: the stores stopped sending their till, and now and then
+ * the app writes its delivery fee as text.
+ */
+function listExtras({ id, channel }: Order): object {
+  const number = Number(id.replace(/\D/g, "")) % 1_000;
+  if (channel === "shop") return number <= 240 ? { till: 1 + (number % 3) } : {};
+  const fee = 290 + (number % 12) * 50;
+  return channel === "app" ? { delivery: { fee: number % 20 ? fee : `${fee}` } } : {};
+}
+
 export function orderMessage(order: Order) {
   const random = numbers(order.at);
   const trace = Array.from({ length: 4 }, () =>
@@ -23,7 +34,7 @@ export function orderMessage(order: Order) {
   ).join("");
   return {
     key: order.customer,
-    value: JSON.stringify({ ...order, at: new Date(order.at).toISOString() }),
+    value: JSON.stringify({ ...order, at: new Date(order.at).toISOString(), ...listExtras(order) }),
     headers: { "content-type": "application/json", source: order.channel, "trace-id": trace },
     timestamp: `${order.at}`,
   };

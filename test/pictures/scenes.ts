@@ -99,6 +99,15 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     await shoot(workbench, "count", "editor");
   },
 
+  async fields(workbench) {
+    const panel = await openOrders(workbench);
+    await hideSidebar(workbench);
+    await panel.frame.getByRole("tab", { name: "Fields" }).click();
+    await panel.frame.getByText(/^Fields of all/).waitFor();
+    await resize(workbench, 730, 1_200);
+    await shoot(workbench, "fields", "editor");
+  },
+
   async locks(workbench) {
     const panel = new LocksPanel(workbench);
     await hideSidebar(workbench);

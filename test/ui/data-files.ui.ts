@@ -59,10 +59,10 @@ describe("data files as tables", () => {
     await frame().locator(".code", { hasText: '"text": "order 7919"' }).waitFor();
     await workbench.picture("data-orc");
     await assertAccessible(frame());
-    await frame().getByRole("tab", { name: "Schema" }).click();
-    await frame().locator(".data-schema").getByText("decimal(30,2)").waitFor();
+    await frame().getByRole("tab", { name: "Fields" }).click();
+    await frame().locator(".fields").getByText("decimal(30,2)").waitFor();
     await assertAccessible(frame());
-    await workbench.picture("data-schema");
+    await workbench.picture("data-fields");
   });
 
   it("opens a folder of the Explorer as the current snapshot of its table", async () => {

@@ -122,16 +122,18 @@ describe("the page of a directory", () => {
     await workbench.picture("directory");
   });
 
-  it("has the rows and the columns of that table in further tabs", async () => {
+  it("has the rows and the fields of that table in further tabs", async () => {
     await selectTab(/^Rows/);
     await panel.frame.locator(".data-row .data-cell").first().waitFor();
     await assertAccessible(panel.frame);
     await workbench.picture("directory-rows");
     await panel.frame.locator(".filter input").fill("day = 2026-12-31");
     await showsLastDay();
-    await selectTab(/^Columns/);
-    await panel.frame.locator(".extent", { hasText: "Covers all 6 files" }).waitFor();
-    await workbench.picture("directory-columns");
+    await selectTab(/^Fields/);
+    await panel.frame.getByText(/^Fields of the matches: [\d,]+ rows$/).waitFor();
+    await panel.frame.getByRole("button", { name: "day", exact: true }).click();
+    await panel.frame.locator(".field-details", { hasText: /In all 6 files.*from 2026-12-29 to 2026-12-31/ }).waitFor();
+    await workbench.picture("directory-fields");
     await selectTab(/^Rows/);
     await showsLastDay();
   });

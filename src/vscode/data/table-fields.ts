@@ -7,6 +7,7 @@ import { FieldCollector } from "../../features/fields/collector";
 import { joinHints } from "../../features/search/remarks";
 import { listColumnNames } from "../../tables/column-names";
 import { type CollectedRows, collectRows } from "../../tables/fields/collect-rows";
+import { isJson } from "../../tables/read-batches";
 import type { RowFilter } from "../../tables/row-filter";
 import { type DataFilter, hasFilter } from "../../webview/data/filter";
 import type { ToData } from "../../webview/data/protocol";
@@ -81,14 +82,25 @@ export class TableFields {
       }),
     );
     const addStored = (row: FieldRow): FieldRow => {
-      const lines = (stored.get(row.path) ?? []).map((fact) => ({ label: say(fact.label), figures: [{ text: say(fact.value) }] }));
+      const lines = (stored.get(row.path) ?? []).map((fact) => ({
+        label: say(fact.label),
+        figures: [{ text: say(fact.value) }],
+      }));
       const [declared] = lines;
       const type = declared?.figures[0]?.text;
-      const isNew = type && !row.types.some((one) => one.text === type);
+      // Text formats only guess their types.
+      const isNew = !isJson(this.table) && !this.table.textOptions && !row.types.some((one) => one.text === type);
       return { ...row, declared: isNew ? type : undefined, details: [...row.details, ...lines] };
     };
     // A table without matching rows still has its columns.
-    const unread = [...stored.keys()].map((path) => ({ path, share: 0, present: { text: "–" }, types: [], values: [], details: [] }));
+    const unread = [...stored.keys()].map((path) => ({
+      path,
+      share: 0,
+      present: { text: "–" },
+      types: [],
+      values: [],
+      details: [],
+    }));
     return {
       type: "fields",
       ...this.input,

@@ -1,6 +1,6 @@
 // Words the figures of one field, each with the condition that finds its rows.
 import { clip } from "../../core/bytes";
-import { count, type LocaleContext, plural, render, type Text, text, time, verbatim } from "../../core/text";
+import { age, count, type LocaleContext, plural, render, type Text, text, time, verbatim } from "../../core/text";
 import type { Decoded } from "../../core/values/decoded";
 import { formatValue } from "../../core/values/format-value";
 import { whenEqual, whenInBar, whenMissing, whenNull, whenOfType, whenPresent } from "../../features/fields/conditions";
@@ -29,7 +29,11 @@ export class FieldRowWriter {
   ) {
     const { locale } = reader;
     this.percent = new Intl.NumberFormat(locale, { style: "percent", maximumFractionDigits: 1 });
-    this.rounded = new Intl.NumberFormat(locale, { maximumFractionDigits: 2, maximumSignificantDigits: 3, roundingPriority: "morePrecision" });
+    this.rounded = new Intl.NumberFormat(locale, {
+      maximumFractionDigits: 2,
+      maximumSignificantDigits: 3,
+      roundingPriority: "morePrecision",
+    });
   }
 
   write(field: FieldSummary): FieldRow {
@@ -66,12 +70,14 @@ export class FieldRowWriter {
     const { firstSeen = 0, lastSeen = 0 } = field;
     const words = {
       rareType: undefined,
-      begun: text("first seen {0}", time(firstSeen)),
-      stopped: text("last seen {0}", time(lastSeen)),
+      begun: text("first seen {0}", age(firstSeen)),
+      stopped: text("last seen {0}", age(lastSeen)),
       filesDisagree: text("files disagree"),
     }[oddity.kind];
     if (!words) return [];
-    return [{ ...this.figure(words, FieldRowWriter.findOdd(field, oddity)), title: this.say(oddity.text), isOdd: true }];
+    return [
+      { ...this.figure(words, FieldRowWriter.findOdd(field, oddity)), title: this.say(oddity.text), isOdd: true },
+    ];
   }
 
   private writeRange(field: FieldSummary): FieldRow["range"] {
@@ -104,7 +110,9 @@ export class FieldRowWriter {
     if (range && mean !== undefined && !ID_NAME.test(path))
       return [this.figure(text("mean {0}", this.rounded.format(mean)))];
     const isCode = distinct.count <= MAX_CODES;
-    const notable = top.filter((one) => isCode || (!range && one.count > 1 && one.count >= this.items * MIN_NOTABLE_SHARE));
+    const notable = top.filter(
+      (one) => isCode || (!range && one.count > 1 && one.count >= this.items * MIN_NOTABLE_SHARE),
+    );
     const named = notable.slice(0, MAX_IN_ROW).map((one) => this.writeTop(field, one, this.share(one.count)));
     const more = distinct.count - named.length;
     if (!more) return named;
@@ -118,9 +126,9 @@ export class FieldRowWriter {
   private writeTop(field: FieldSummary, top: TopValue, amount: string | undefined): Figure {
     const isMixed = !field.isUntyped && field.types.some(({ type }) => type === "number" || type === "boolean");
     const value = formatShort(top.value, isMixed);
-    const words =
-      amount === undefined ? text("such as {0}", value) : text("{0} {1}", value, top.isExact ? amount : `≥ ${amount}`);
-    return this.figure(words, whenEqual(field, top), top.isExact ? top.count : undefined);
+    const words = amount === undefined ? text("such as {0}", value) : verbatim(value);
+    const figure = this.figure(words, whenEqual(field, top), top.isExact ? top.count : undefined);
+    return { ...figure, amount: amount && `(${top.isExact ? "" : "≥ "}${amount})` };
   }
 
   private writeDetails(field: FieldSummary): FieldRow["details"] {
@@ -132,9 +140,12 @@ export class FieldRowWriter {
       [text("Present"), amount(present, whenPresent(field))],
       [text("Missing"), amount(this.items - present, whenMissing(field))],
       [text("Nulls"), amount(nulls, whenNull(field))],
-      [text("Types"), types.map((one) => this.figure(text("{0} × {1}", count(one.count), one.type), whenOfType(field, one.type)))],
+      [
+        text("Types"),
+        types.map((one) => this.figure(text("{0} × {1}", count(one.count), one.type), whenOfType(field, one.type))),
+      ],
       [text("Values"), plain(field.distinct.count > 0 && describeDistinct(field))],
-      [text("Most frequent"), top.map((one) => this.writeTop(field, one, `× ${this.say(count(one.count))}`))],
+      [text("Most frequent"), top.map((one) => this.writeTop(field, one, this.say(count(one.count))))],
       [text("Minimum"), min === undefined ? [] : [this.writeBound(field, min)]],
       [text("Maximum"), max === undefined ? [] : [this.writeBound(field, max)]],
       [text("Mean"), plain(mean !== undefined && count(mean))],

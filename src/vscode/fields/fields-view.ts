@@ -1,8 +1,8 @@
 // The Fields tab of pages and data files: what it shows, copies and exports.
 import type { Coverage } from "../../core/contract/coverage";
 import { coverageOf, gap, isComplete } from "../../core/coverage";
-import { SECOND_MS } from "../../core/durations";
 import { type LocaleContext, render, type Text, text } from "../../core/text";
+import { SECOND_MS } from "../../core/time-units";
 import { formatValue } from "../../core/values/format-value";
 import type { FieldSummary, FieldsSummary } from "../../features/fields/summary";
 import { TYPE_LANGUAGE_IDS, TYPE_LANGUAGES } from "../../features/fields/types/languages";

@@ -1,18 +1,13 @@
 import { useLayoutEffect, useState } from "preact/hooks";
+import { FIELDS_TAB } from "../shared/fields";
 import { Popover } from "../shared/popover";
-import { visibleText } from "../shared/text";
-import { usePanel } from "./hooks";
-import { FIELD, type Fields } from "./protocol/table";
-
-interface FieldMenuProps {
-  readonly fields: Fields | undefined;
-  /** @param names undefined: the host chooses again */
-  readonly onChoose: (names: readonly string[] | undefined) => void;
-}
+import { figure, fill, visibleText } from "../shared/text";
+import type { PanelProps } from "./model";
+import { FIELD } from "./protocol/table";
 
 /** Chooses the fields that have a column. */
-export function FieldMenu({ fields, onChoose }: FieldMenuProps) {
-  const { words } = usePanel();
+export function FieldMenu({ model, state: { taken }, frame: { words, locale, tabs } }: PanelProps) {
+  const fields = taken?.fields;
   const shown = fields?.columns.map(({ id }) => id.slice(FIELD.length)) ?? [];
   // The next click can come before the host has sent the columns for the last one.
   const [pending, setPending] = useState<readonly string[]>();
@@ -24,10 +19,12 @@ export function FieldMenu({ fields, onChoose }: FieldMenuProps) {
   const names = pending ?? shown;
   const choose = (next: readonly string[] | undefined) => {
     setPending(next);
-    onChoose(next);
+    model.chooseColumns(next);
   };
+  const all = fields.offered.length;
+  const says = names.length < all ? fill(words.someOf, figure(names.length, locale), figure(all, locale)) : undefined;
   return (
-    <Popover label={words.columns} opens="dialog">
+    <Popover label={words.columns} says={says} opens="dialog">
       {() => (
         <fieldset class="facet-box" aria-label={words.columns}>
           <div class="facet-list">
@@ -48,6 +45,14 @@ export function FieldMenu({ fields, onChoose }: FieldMenuProps) {
           <button type="button" class="link" onClick={() => choose([])}>
             {words.noColumns}
           </button>
+          {tabs?.all.some(({ id }) => id === FIELDS_TAB) ? (
+            <p class="muted">
+              {words.loadedFields}{" "}
+              <button type="button" class="link" onClick={() => model.selectTab(FIELDS_TAB)}>
+                {words.allFields}
+              </button>
+            </p>
+          ) : null}
         </fieldset>
       )}
     </Popover>

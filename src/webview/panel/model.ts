@@ -4,7 +4,7 @@ import type { KeptWidths } from "../shared/kept-widths";
 import { buildLines, filterRows, type Line } from "./lines";
 import type { Choices, Content, Frame, FromPanel, SavedTab, Status, ToPanel } from "./protocol/messages";
 import type { SearchChoices } from "./protocol/search";
-import { type CellEdit, FIELD, type NewRow, type NewValues, type Row } from "./protocol/table";
+import { type CellEdit, FIELD, type Fields, type NewRow, type NewValues, type Row } from "./protocol/table";
 import { buildQuery, EVERYTHING, staysPaused } from "./search/choices";
 
 export type DetailsMessage = Extract<ToPanel, { type: "details" }>;
@@ -93,8 +93,7 @@ const TYPING_PAUSE = 200;
 export class PanelModel {
   state: PanelState = { choices: NO_CHOICES, store: NO_ROWS, skew: 0, status: { state: "waiting" } };
   private readonly listeners = new Set<() => void>();
-  /** The fields that had a column in the last table with any. */
-  private columns: readonly string[] = [];
+  private wantedColumn: string | undefined;
   private pendingSend: ReturnType<typeof setTimeout> | undefined;
 
   constructor(private readonly host: Host) {}
@@ -128,10 +127,10 @@ export class PanelModel {
         // A row that comes back, such as a job that has failed again, is not checked any longer.
         const checked = new Set([...(this.state.checked ?? [])].filter((id) => store.byId.has(id)));
         const isFirst = !this.state.taken;
-        if (content.fields) this.columns = content.fields.columns.map(({ id }) => id.slice(FIELD.length));
         this.set({ store, taken: { at, ...content }, skew, checked });
         if (frame) this.changeFrame(frame);
         if (isFirst) this.restoreUnsaved();
+        if (content.fields && store.rows.length) this.takeColumns(content.fields);
         break;
       }
       case "edited": {
@@ -187,11 +186,23 @@ export class PanelModel {
     this.choose({ tab, open: undefined, filter, sort: undefined, facets: {} });
   }
 
-  /** Shows the first tab, with a column for one more field before the others. */
+  /** Shows the first tab. Once it has its columns, one more field gets the first of them. */
   addColumn(name: string): void {
-    const { search, fields } = this.state.choices;
+    this.wantedColumn = name;
     this.selectFirstTab();
-    this.choose({ fields: [...new Set([name, ...(this.columns.length ? this.columns : (fields ?? []))])], ...(search && { search: { ...search, fields: [] } }) });
+  }
+
+  private takeColumns({ columns, offered }: Fields): void {
+    const { wantedColumn: name } = this;
+    if (name === undefined || !offered.length) return;
+    this.wantedColumn = undefined;
+    this.chooseColumns([...new Set([name, ...columns.map(({ id }) => id.slice(FIELD.length))])]);
+  }
+
+  /** @param fields undefined: the host chooses again */
+  chooseColumns(fields: readonly string[] | undefined): void {
+    const { search } = this.state.choices;
+    this.choose({ fields, ...(search && { search: { ...search, fields: [] } }) });
   }
 
   selectFirstTab(): void {

@@ -58,7 +58,7 @@ export function Toolbar(props: LinesProps) {
         </select>
       ) : null}
       <FacetMenus model={model} state={state} />
-      <FieldMenu fields={state.taken?.fields} onChoose={(fields) => model.choose({ fields })} />
+      <FieldMenu {...props} />
       <div class="tools-end">
         <Extent {...props} />
         <TableButtons {...props} />

@@ -66,6 +66,9 @@ export const WORDS = {
   /** the panel's own message, such as "There are no consumer groups." */
   noRows: "",
   columns: translate("Columns"),
+  someOf: translate("{0} of {1}"),
+  loadedFields: translate("These are the fields of the loaded rows."),
+  allFields: translate("Show All Fields"),
   automaticColumns: translate("Reset Columns"),
   noColumns: translate("Whole Value Only"),
   sortsLoaded: translate("Only the {0} loaded rows are sorted."),

@@ -186,21 +186,20 @@ interface FigureProps {
   readonly actions: FieldActions;
 }
 
-function FigureLink({ figure: { text, title, condition, isOdd }, actions }: FigureProps) {
+function FigureLink({ figure: { text, amount, title, condition, isOdd }, actions }: FigureProps) {
+  const content = [visibleText(text), amount && <span key="amount" class="muted">{` ${amount}`}</span>];
   const own = { class: isOdd ? "figure odd" : "figure", title };
   return condition ? (
     <button type="button" tabIndex={-1} {...own} onClick={() => actions.showRows(condition)}>
-      {visibleText(text)}
+      {content}
     </button>
   ) : (
-    <span {...own}>{visibleText(text)}</span>
+    <span {...own}>{content}</span>
   );
 }
 
 const Figures = ({ figures, actions }: Omit<FigureProps, "figure"> & { readonly figures: readonly Figure[] }) => (
-  <>
-    {figures.flatMap((figure, at) => [at ? " · " : "", <FigureLink key={at} figure={figure} actions={actions} />])}
-  </>
+  <>{figures.flatMap((figure, at) => [at ? " · " : "", <FigureLink key={at} figure={figure} actions={actions} />])}</>
 );
 
 const Bars = ({ bars, actions }: Omit<FigureProps, "figure"> & Pick<NonNullable<FieldRow["range"]>, "bars">) => (

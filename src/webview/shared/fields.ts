@@ -4,6 +4,8 @@ import { translate } from "./text";
 /** A number or a value, with the rows that it stands for. */
 export interface Figure {
   readonly text: string;
+  /** How often a value occurs, which follows it. */
+  readonly amount?: string;
   /** The tooltip. */
   readonly title?: string;
   /** Finds its rows. It is absent if no condition finds exactly those. */

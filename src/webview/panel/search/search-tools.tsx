@@ -39,13 +39,10 @@ export function SearchTools(props: LinesProps) {
         {hasRange ? <RangeMenu search={search} problem={status.problem} onChange={change} /> : null}
         {isBounded ? <IconButton icon="close" label={words.clearRange} onPress={() => change(ALL_TIME)} /> : null}
         <FacetMenus model={model} state={state} />
-        {count && !count.group ? null : (
-          <FieldMenu
-            fields={taken?.fields}
-            onChoose={(fields) => model.choose({ fields, search: { ...search, fields: [] } })}
-          />
+        {count && !count.group ? null : <FieldMenu {...props} />}
+        {withoutCount || showsFields ? null : (
+          <CountMenu fields={[...new Set([...seen.current, "key", "value"])]} {...counting} />
         )}
-        {withoutCount || showsFields ? null : <CountMenu fields={[...new Set([...seen.current, "key", "value"])]} {...counting} />}
         {profiler ? (
           <button
             type="button"
@@ -56,11 +53,14 @@ export function SearchTools(props: LinesProps) {
             {profiler.summary}
           </button>
         ) : null}
-        {showsFields ? null : (<>
-        <SearchStatus {...props} listsPlaces={listsPlaces} onListPlaces={setListsPlaces} />
-        <div class="tools-end">
-          <TableButtons {...props} />
-        </div></>)}
+        {showsFields ? null : (
+          <>
+            <SearchStatus {...props} listsPlaces={listsPlaces} onListPlaces={setListsPlaces} />
+            <div class="tools-end">
+              <TableButtons {...props} />
+            </div>
+          </>
+        )}
       </div>
       {conditions.length || key || count ? (
         <ul class="tools conditions">

@@ -31,7 +31,7 @@ import { createSearchPage } from "./page/search-page";
 import { choosePlaces } from "./places";
 import type { EndWait } from "./reading/match-notifier";
 import { getChosenFields } from "./rows/hit-fields";
-import { OPEN_PREFIX } from "./rows/pattern-hint";
+import { AS_FIELD, OPEN_PREFIX } from "./rows/pattern-hint";
 
 /** Opens the Search panel at an address. @param wanted a text to look for; absent: everything, or what a group has not read */
 export type OpenSearch = (address: Address, wanted?: string) => void;
@@ -82,6 +82,8 @@ export function activateSearch(context: FeatureContext, lag: LagService, waits: 
     const prefix = action === OPEN_PREFIX ? parseAddress(row) : undefined;
     const search = panels.chosenAt(address)?.search;
     if (prefix) show(prefix, EVERYTHING);
+    else if (search && action === AS_FIELD)
+      show(address, withMeaning({ ...search, text: `${search.text.trim()} is not null` }, "condition"));
     else if (search) show(address, withMeaning(search, search.isPattern ? "text" : "pattern"));
   }
 

@@ -25,5 +25,5 @@ export const toSnapshot = (measurement: Measurement): DirectorySnapshot => ({
   measurement,
   takenAt: 0,
   readsData: false,
-  reading: { measure() {}, readAllFooters() {}, listOpenFiles() {} },
+  reading: { measure() {}, listOpenFiles() {} },
 });

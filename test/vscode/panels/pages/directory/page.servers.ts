@@ -1,14 +1,11 @@
 // @needs hdfs
 
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { servers } from "../../../../../dev/servers/shared";
 import { child, root } from "../../../../../src/core/address";
 import { english } from "../../../../../src/core/text";
 import { MAX_SURVEYED } from "../../../../../src/observer/pages/directory-survey";
-import { createColumnsTab } from "../../../../../src/vscode/panels/pages/directory/columns-tab";
 import { createFilesTab } from "../../../../../src/vscode/panels/pages/directory/files-tab";
 import { writeHeading } from "../../../../../src/vscode/panels/pages/directory/heading";
 import {
@@ -25,7 +22,6 @@ import { Files, forEach } from "../../../../systems/hdfs/files";
 import { createView, observeHdfs } from "./opened";
 
 const TOP = "directory-page";
-const PARQUET = readFileSync(join(__dirname, "../../../../safety/fixtures/canaries.parquet"));
 
 describe("the page of a directory in a real HDFS", () => {
   const { hdfs } = servers();
@@ -46,8 +42,8 @@ describe("the page of a directory in a real HDFS", () => {
       return snapshot;
     };
     const settle = () =>
-      eventually("the end of all reads", readSettled, ({ survey, root: table, log, quotas, columns, openFiles }) =>
-        [survey, table, log, quotas, columns, openFiles].every((side) => !side?.isRunning),
+      eventually("the end of all reads", readSettled, ({ survey, root: table, log, quotas, openFiles }) =>
+        [survey, table, log, quotas, openFiles].every((side) => !side?.isRunning),
       );
     const readHeading = async () => {
       const { badge, facts } = writeHeading(english(), address, await settle());
@@ -213,20 +209,5 @@ describe("the page of a directory in a real HDFS", () => {
     const [badge, ...facts] = await readHeading();
     assert.equal(badge, `Delta Lake, version ${Number(version)}`);
     assert.match(facts.join(), /Last commit … ago \(\w/);
-  });
-
-  it("says how many footers its columns cover, and names a damaged file", async () => {
-    for (const day of [1, 2]) await files.write([TOP, "table", `day=${day}`, "part-0.parquet"], PARQUET);
-    const { address, reading, settle } = await open(["table"]);
-    const readTable = async () => createColumnsTab(await settle()).table(await settle(), createView(address));
-    reading.choose({ tab: "columns" });
-    const { rows, extent } = await readTable();
-    assert.equal(extent?.text, "Covers all 2 files");
-    assert.deepEqual(Object.values(rows.at(-1)?.cells ?? {}).map(cellText), ["day", "text", "0", "1", "2", "–"]);
-    await files.write([TOP, "table", "day=3", "part-0.parquet"], PARQUET.subarray(0, 50));
-    reading.refresh();
-    const partial = await readTable();
-    assert.equal(partial.extent?.text, "Covers 2 files");
-    assert.match(partial.missing[0]?.text ?? "", /^1 file was skipped\..*day=3/);
   });
 });

@@ -56,7 +56,17 @@ function createTab<S>(first: PageTab<S>, source: FieldsSource<S>): PageTab<WithF
     label: text("Fields"),
     frame(...request) {
       const { heading, filtering, search, filterLabel, filterMode } = first.frame(...request);
-      return { heading, filtering, search, filterLabel, filterMode, body: "fields", columns: [], actions: [], noRows: "" };
+      return {
+        heading,
+        filtering,
+        search,
+        filterLabel,
+        filterMode,
+        body: "fields",
+        columns: [],
+        actions: [],
+        noRows: "",
+      };
     },
     async table(snapshot, { reader }) {
       const { fields } = snapshot;
@@ -71,13 +81,16 @@ function createTab<S>(first: PageTab<S>, source: FieldsSource<S>): PageTab<WithF
         fieldsView: { ...view, rows: view.rows.map((row) => ({ ...row, column: source.nameColumn(row.path) })) },
         search: {
           ...(await searchView(fields, [], write, () => "")),
+          // Without rows, a text would seem to have found nothing.
+          ...(fields.summary.items > 0 && { hint: fields.hint && write.say(fields.hint), hintLink: undefined }),
           fields: view.rows.map(({ path }) => path),
         },
         missing: [...listProblems(fields, write), ...limits.map((line) => ({ text: write.say(line) }))],
       };
     },
     details: () => undefined,
-    exported: (snapshot) => (snapshot.fields ? exportFields(describe(snapshot, snapshot.fields)) : { header: [], lines: [] }),
+    exported: (snapshot) =>
+      snapshot.fields ? exportFields(describe(snapshot, snapshot.fields)) : { header: [], lines: [] },
     async act(_action, id, address, snapshot) {
       const name = shownPath(address.path.filter(Boolean).slice(-1));
       if (snapshot?.fields) await source.host.copy?.(await formatType(describe(snapshot, snapshot.fields), id, name));
@@ -97,7 +110,8 @@ function describeFound(found: FoundFields, countItems = getUnitWords(found.unit)
     state,
     coverage: coverageOf(summary.items, ...gaps, ...summary.gaps),
     items: countItems(summary.items),
-    isFiltered: hasConditions(pickConditions(query)) || Boolean(from || to || partitions || statement || pattern || found.hidden),
+    isFiltered:
+      hasConditions(pickConditions(query)) || Boolean(from || to || partitions || statement || pattern || found.hidden),
     progress: all > 0n ? Number(read) / Number(all) : undefined,
   };
 }

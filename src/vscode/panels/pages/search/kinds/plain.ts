@@ -17,7 +17,7 @@ import { buildFailureCells, buildFailureFacts, findLastSend } from "../rows/dead
 import { hitDetails } from "../rows/hit-details";
 import { searchFrame, searchTable } from "../rows/hit-rows";
 import { findHit, listHitMatches, markHitRow, readHitCell } from "../rows/hit-values";
-import { OPEN_PREFIX, SWITCH_PATTERN } from "../rows/pattern-hint";
+import { AS_FIELD, OPEN_PREFIX, SWITCH_PATTERN } from "../rows/pattern-hint";
 import { buildSearchHeading, CHOOSE_PLACES } from "../rows/search-heading";
 import { exportCoverage } from "../rows/search-view";
 
@@ -63,7 +63,7 @@ export function createPlainKind({ context, formatPath, askScope, followHint }: K
     }),
     async act(action, id, address, snapshot) {
       if (action === CHOOSE_PLACES) return askScope(address);
-      if (action === OPEN_PREFIX || action === SWITCH_PATTERN) return followHint(action, id, address);
+      if ([OPEN_PREFIX, SWITCH_PATTERN, AS_FIELD].includes(action)) return followHint(action, id, address);
       if (!snapshot) return;
       if (!id) return actOnMatches(context, action, [], snapshot);
       const hit = findHit(snapshot, id);

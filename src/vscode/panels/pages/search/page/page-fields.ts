@@ -1,6 +1,6 @@
 import { text } from "../../../../../core/text";
-import { findPlaceOffer, isOnlyPlace } from "../../../frame/place-offer";
 import { buildQuery, EVERYTHING } from "../../../../../webview/panel/search/choices";
+import { findPlaceOffer, isOnlyPlace } from "../../../frame/place-offer";
 import type { FieldsSource } from "../fields/with-fields";
 import { PREFIX } from "../rows/hit-fields";
 import type { PageHost, PageSnapshot } from "./page-search";
@@ -16,7 +16,8 @@ export const describeFields = (host: PageHost): FieldsSource<PageSnapshot> => ({
   nameColumn: (path) => (path === "value" ? undefined : path.startsWith(PREFIX) ? path : PREFIX + path),
   findSchema({ page }) {
     const content = page?.tabs.get("schema")?.snapshot?.content;
-    const [ofValues] = content && "documents" in content ? content.documents : [];
-    return ofValues && { label: text("Registered: {0}", ofValues.title), content: ofValues.content };
+    const documents = content && "documents" in content ? content.documents : [];
+    const ofValues = documents.find(({ address }) => !address.path.at(-1)?.endsWith("-key"));
+    return ofValues && { label: text("Registered Schema"), content: ofValues.content };
   },
 });

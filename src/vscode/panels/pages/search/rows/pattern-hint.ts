@@ -1,4 +1,4 @@
-// What a search of keys says about wildcards. No hint suggests a bare text, which would also match values.
+// What a search says about a text that may be meant otherwise. No hint suggests a bare text, which would also match values.
 import { formatAddress, segmentText } from "../../../../../core/address";
 import type { SearchHit } from "../../../../../core/contract/search";
 import { type Text, text } from "../../../../../core/text";
@@ -11,6 +11,11 @@ export const OPEN_PREFIX = "openPrefix";
 /** Searches for a pattern as text, or the reverse. */
 export const SWITCH_PATTERN = "switchPattern";
 
+/** Searches for the items that have the field whose path was typed as text. */
+export const AS_FIELD = "asField";
+
+const FIELD_PATH = /^[\p{L}_$][\p{L}\d_$]*(?:\.[\p{L}_$][\p{L}\d_$]*)+$/u;
+
 export interface PatternHint {
   readonly text: Text;
   readonly link: { readonly label: Text; readonly action: string; readonly row: string };
@@ -18,12 +23,17 @@ export interface PatternHint {
 
 export function findPatternHint({ unit, wanted, hits, places, count }: PlacesSnapshot): PatternHint | undefined {
   const { pattern, text: literal = "" } = wanted ?? {};
+  const isEmpty = !hits.length && !count?.listed?.total && places.every(({ state }) => state !== "searching");
+  if (isEmpty && FIELD_PATH.test(literal.trim())) {
+    const link = { label: text("Search for the Field"), action: AS_FIELD, row: "" };
+    return { text: text("“{0}” was searched for as text.", literal), link };
+  }
   if (unit !== "keys" || !(pattern || hasNameWildcard(literal))) return undefined;
   const said = pattern
     ? text("“{0}” is matched against the whole names of keys.", pattern)
     : text("“{0}” was taken literally.", literal);
   if (!hits.length) {
-    if (count?.listed?.total || places.some(({ state }) => state === "searching")) return undefined;
+    if (!isEmpty) return undefined;
     const label = pattern ? text("Search as Text") : text("Match Key Names");
     return { text: said, link: { label, action: SWITCH_PATTERN, row: "" } };
   }
