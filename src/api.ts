@@ -76,6 +76,12 @@ export interface ClusterObserverApi<Link = Uri> {
   count(uri: Link, options?: CountOptions): Promise<ApiCount>;
 
   /**
+   * Lists the fields of all items that `count` would count, with their types, their values and what is odd about them.
+   * It reads the whole range, and takes no sample.
+   */
+  fields(uri: Link, options?: FieldsOptions): Promise<ApiFields<Link>>;
+
+  /**
    * Records the state of a profile, a connection or a place in memory, for `changes`. A mark of a profile covers its
    * search places, or all its connections if it has none.
    */
@@ -844,6 +850,68 @@ export interface ApiCountGroup {
   readonly sum?: string;
   readonly min?: string;
   readonly max?: string;
+}
+
+/** Without `entries`, one stream, list, set or sorted set is read by its entries, and anything else as in `count`. */
+export type FieldsOptions = Omit<CountOptions, "by" | "measure" | "minCount" | "limit" | "engine">;
+
+export interface ApiFields<Link = Uri> extends ApiCompleteness, ApiOrigin {
+  /** The fields in the order of their first appearance, each before those inside it. */
+  readonly fields: readonly ApiField<Link>[];
+  /** The number of items that have matched and were read. */
+  readonly total: number;
+  /** The paths of the fields whose `distinct` and `top` are estimates. All other figures are exact. */
+  readonly estimated: readonly string[];
+  readonly oddities: readonly ApiOddity<Link>[];
+  readonly coverage: ApiCoverage;
+  readonly hint?: string;
+}
+
+/** Each count is a number of items, even if an item has several values in the field. */
+export interface ApiField<Link = Uri> {
+  /** The path as a condition takes it. A list stands for its items, and `*` for names that are IDs. */
+  readonly path: string;
+  /** The items that have the field, even as null. */
+  readonly present: number;
+  readonly nulls: number;
+  /** The types other than null, the most frequent first. A list has the type "list", and the types of its items. */
+  readonly types: readonly ApiFieldType<Link>[];
+  /** The number of different values other than null. It is absent if all are objects, or masked. */
+  readonly distinct?: number;
+  /** The extremes of the numbers, the times or the strings, whichever the field has most of, plain as in `decode`. */
+  readonly min?: unknown;
+  readonly max?: unknown;
+  /** Up to ten of the most frequent values. An estimate lists only those whose count is known to within 3%. */
+  readonly top: readonly { readonly value: unknown; readonly count: number }[];
+}
+
+export interface ApiFieldsExample<Link = Uri> {
+  /** The address of an item. For a row, it is that of its table, and `row` is its index from 0. */
+  readonly example: Link;
+  readonly row?: number;
+}
+
+export interface ApiFieldType<Link = Uri> extends ApiFieldsExample<Link> {
+  /** Integers, doubles and decimals are all "number". Only agents get "masked". */
+  readonly type:
+    | "boolean"
+    | "number"
+    | "string"
+    | "date"
+    | "objectId"
+    | "uuid"
+    | "binary"
+    | "list"
+    | "object"
+    | "masked";
+  readonly count: number;
+}
+
+export interface ApiOddity<Link = Uri> extends Partial<ApiFieldsExample<Link>> {
+  /** A type that few values have, a field that the newest or the oldest items lack, or files with different types. */
+  readonly kind: "rareType" | "stopped" | "begun" | "filesDisagree";
+  readonly path: string;
+  readonly text: string;
 }
 
 export interface MarkOptions {

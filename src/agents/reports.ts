@@ -61,6 +61,20 @@ export const REPORTS: Readonly<Record<ToolName, (call: ToolCall) => Promise<Repo
     const { groups, ...result } = await run("count", { ...options, limit: options.limit === 0 ? 0 : MAX_GROUPS });
     return buildReport({ listed: groups.length, ...result }, toLines("group", groups));
   },
+  async fields({ run, options }) {
+    const { fields, estimated, oddities, ...result } = await run("fields", options);
+    const lines = fields.map(({ top, min, max, ...field }) =>
+      // Stored values stay as they are, and those that occur once say nothing.
+      dataLine("field", {
+        ...field,
+        isEstimate: estimated.includes(field.path) || undefined,
+        min,
+        max,
+        top: top.filter(({ count }) => count > 1 || top.length <= MAX_LEADING).slice(0, MAX_LEADING),
+      }),
+    );
+    return buildReport({ fields: fields.length, ...result }, [...toLines("oddity", oddities), ...lines]);
+  },
   async lag({ run, options }) {
     const {
       groups,

@@ -35,6 +35,7 @@ const DESCRIPTIONS: Readonly<Record<ToolName, string>> = {
   count:
     'Counts the matches of search, grouped by fields: by ["value.status"]. measure: a field to sum. ' +
     "minCount 2 finds duplicates.",
+  fields: "The fields of all matches of search, not of a sample: types, frequency, range, top values, and oddities.",
   lag:
     "Lag and verdict of the consumer groups, queues and job queues of a connection, worst first. " +
     "since (1h, max 1d): adds past lag, outages and restarts. wait (30s): until caught up. " +

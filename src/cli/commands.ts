@@ -136,6 +136,22 @@ const TABLE = {
       "count redis://localhost/0/events --entries --by value.status --allow-trace",
     ],
   },
+  fields: {
+    operations: ["fields"],
+    operands: "ADDRESS",
+    summary: "List the fields of all items, with their types, values and oddities",
+    flags: {
+      ...CONDITIONS,
+      entries: QUERY.entries,
+      ...FORMAT,
+      ...COMMON,
+    },
+    examples: [
+      "fields kafka://localhost:9092/orders --from 1d",
+      "fields redis://localhost/0/user:/ --allow-trace",
+      "fields orders.parquet --expression 'total > 100' --json",
+    ],
+  },
   lag: {
     operations: ["lag"],
     operands: "ADDRESS",

@@ -58,6 +58,10 @@ export class Execution implements CommandContext {
         return options.wait ? this.waitForMatch() : this.judge(await this.printPages("search"));
       case "count":
         return this.judge(await this.printCount());
+      case "fields": {
+        const result = await this.call("fields");
+        return this.judge(this.print("fields", result, result.fields));
+      }
       case "lag":
         return this.checkLag();
       case "jobs":

@@ -50,6 +50,8 @@ export interface Batch {
    * Its `value` is not called.
    */
   readonly searched?: readonly SearchedVector[];
+  /** The rows as the JSON that they are stored as, which is valid, and has no duplicate names. */
+  readonly records?: JsonRecords;
   /** True if `ScanRequest.partitions` rules these rows out. They were not read, so the batch has no vectors. */
   readonly isRuledOut?: boolean;
   /** The gaps that `Table.rows` reports for these rows. */
@@ -61,6 +63,11 @@ export interface Batch {
    * Only formats that store rows together have it. The row may have holes: see `sparse-rows.ts`.
    */
   row?(at: number): readonly (Decoded | undefined)[];
+}
+
+export interface JsonRecords extends Omit<TextRanges, "irregular"> {
+  /** The cells that each row has besides its record. */
+  readonly shared?: PartitionCells;
 }
 
 /** One column of a batch. */

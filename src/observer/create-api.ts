@@ -34,6 +34,7 @@ export function createApi<Link>(observer: Observer, frontEnd: FrontEnd<Link>): C
     locks: method("locks"),
     search: method("search"),
     count: method("count"),
+    fields: method("fields"),
     mark: method("mark"),
     changes: (id, options) => method("changes")(undefined, { ...options, id }),
   };

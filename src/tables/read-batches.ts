@@ -56,11 +56,12 @@ export async function* readBatches(
       ? []
       : readingAhead(signal, (inner) => table.scan?.(scanned, inner), request.readsToEnd)) {
       if (needsRows && !batch.row) break;
-      const { count, vectors, searched, gaps, isRuledOut } = batch;
+      const { count, vectors, searched, records, gaps, isRuledOut } = batch;
       const isIntact = batch.isIntact ?? (gaps.length > 0 && isJson(table) ? () => true : undefined);
       // Decoding a page may have taken the whole slice.
       if (slice.isOver) await slice.next(signal);
-      yield { first, columns, count, vectors, searched, gaps, row: batch.row?.bind(batch), isIntact, isRuledOut };
+      const row = batch.row?.bind(batch);
+      yield { first, columns, count, vectors, searched, records, gaps, row, isIntact, isRuledOut };
       first += count;
       pages = 1;
       throwIfAborted(signal);

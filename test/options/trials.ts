@@ -66,6 +66,8 @@ const CONDITIONS = {
   engine: [{ value: "spark" }],
 };
 
+const { engine: _engine, ...LOCAL_CONDITIONS } = CONDITIONS;
+
 export const TRIALS: Readonly<Record<OperationName, Readonly<Record<string, readonly Trial[] | ProvedElsewhere>>>> = {
   profiles: {},
   describe: {},
@@ -108,6 +110,12 @@ export const TRIALS: Readonly<Record<OperationName, Readonly<Record<string, read
     minCount: [narrow(1_000_000)],
     limit: [{ ...limit, beside: { by: ["value.total"] } }],
   },
+  fields: {
+    ...LOCAL_CONDITIONS,
+    as: [narrow("hex")],
+    // The items of a data file are its rows in any case, and those of one list or stream its entries.
+    entries: [{ value: true, beside: { entries: false }, isMet: (_, path) => /^(file:|hdfs)/.test(path) }],
+  },
   lag: {
     groups: [{ value: [NO_MATCH] }],
     since: { provedIn: "test/cli/cli.servers.ts" },
@@ -138,6 +146,7 @@ export const LIST_ITEMS: { readonly [Name in OperationName]: (result: Results<st
   decode: ({ rows, value }) => rows ?? [value],
   search: ({ hits }) => hits.map(({ uri, row, entry, value }) => ({ uri, row, entry, value })),
   count: ({ groups }) => groups.filter(({ count }) => count > 0),
+  fields: ({ fields, total }) => (total ? [total, ...fields] : []),
   lag: ({ groups, jobQueues }) => [...groups, ...jobQueues].map(({ group }) => group),
   jobs: ({ jobs }) => jobs.map(({ id }) => id),
   locks: ({ locks }) => locks.map(({ name }) => name),

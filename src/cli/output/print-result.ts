@@ -2,6 +2,7 @@ import type { ApiCompleteness } from "../../api";
 import type { Results } from "../../observer/operations/operations";
 import { printChanges } from "./changes";
 import { type PrintOptions, printBytes, printCount, printDecoded, printList, printProfiles, printSearch } from "./data";
+import { printFields } from "./fields";
 import { printError, printWarning } from "./messages";
 import { printHealth, printJobs, printLag, printLocks } from "./monitors";
 import type { Terminal } from "./terminal";
@@ -22,6 +23,7 @@ const PRINTERS: { readonly [Name in Printable]: Printer<Name> } = {
   decode: printDecoded,
   search: printSearch,
   count: printCount,
+  fields: printFields,
   lag: printLag,
   jobs: printJobs,
   locks: printLocks,

@@ -9,12 +9,15 @@ import {
   type SearchSink,
   type Undecided,
 } from "../../core/contract/search";
+import { StoredJson } from "../../core/json/json-writer";
+import { usesShortcuts } from "../../core/shortcuts";
 import { type Decoded, MAX_ISO_TIME_MS } from "../../core/values/decoded";
 import { type DecimalMark, findDecimalMark } from "../../core/values/number-format";
 import { explainUnknownFields, parseField } from "../search/fields";
 import { compileQuery } from "../search/filter";
 import { explainPart } from "../search/partial-values";
 import { FieldTree } from "./field-tree";
+import { JsonShortcut } from "./json-shortcut";
 import { listLimitGaps, summarizeTree } from "./summarize";
 import type { FieldsSummary, Oddity } from "./summary";
 import { Bins, TIME_SCALE } from "./values/bins";
@@ -45,6 +48,7 @@ export class FieldCollector implements SearchSink {
   /** True if the items are the rows of one table. */
   hasColumns = false;
   items = 0;
+  private readonly json: JsonShortcut | undefined;
   private times: Bins | undefined;
   /** The names that the items have as facts, such as `time`. */
   private facts: ReadonlySet<string> | undefined;
@@ -56,6 +60,7 @@ export class FieldCollector implements SearchSink {
   ) {
     this.tree = new FieldTree(isHidden);
     this.isMasked = isHidden !== undefined;
+    this.json = usesShortcuts() && !this.isMasked ? new JsonShortcut(this.tree) : undefined;
     // A name that matches does not stand for its content, as it does in a search.
     this.filter = { ...compileQuery(conditions, [WHOLE_VALUE]).filter, matchesName: undefined };
   }
@@ -67,9 +72,33 @@ export class FieldCollector implements SearchSink {
 
   async prepare(item: SearchedItem): Promise<CountItem | Undecided> {
     this.facts ??= new Set(item.isEntry ? [...item.facts.keys(), ...ENTRY_FACTS] : item.facts.keys());
+    const stored = this.json && !item.isPart && !item.shape ? item.readStoredJson?.() : undefined;
+    const prepared = stored instanceof StoredJson && this.prepareJson(stored.bytes);
+    if (prepared) return prepared;
     const value = await item.decoded("value");
     const unknown = explainUnknownFields(item, value) ?? (item.isPart && (await explainPart(WHOLE_VALUE, item)));
     return unknown || ((_, origin) => this.add(value, origin, findDecimalMark(item.shape)));
+  }
+
+  private prepareJson(stored: Uint8Array): CountItem | undefined {
+    const bytes = Buffer.isBuffer(stored) ? stored : Buffer.from(stored.buffer, stored.byteOffset, stored.length);
+    const { json } = this;
+    if (!json?.scan(bytes, 0, bytes.length)) return undefined;
+    const { scans } = json;
+    return (_, origin) => {
+      // Other items may have been prepared meanwhile.
+      if (json.scans !== scans) json.scan(bytes, 0, bytes.length);
+      this.begin(origin);
+      json.add(bytes);
+    };
+  }
+
+  /** Adds an item from the bytes of a `StoredJson`. Returns false if it has to be parsed and passed to `add`. */
+  addJson(bytes: Buffer, start: number, end: number, origin: ItemOrigin): boolean {
+    if (!this.json?.scan(bytes, start, end)) return false;
+    this.begin(origin);
+    this.json.add(bytes);
+    return true;
   }
 
   /**

@@ -5,9 +5,11 @@ import type { Bar, FieldSummary, TopValue, TypeCount } from "./summary";
 
 type Write = (name: string) => string | undefined;
 
+/** A condition takes `time` for a time, even where it is a column. */
+const toTested = (path: string): string => (path === "time" ? "value.time" : path);
+
 function writeFor({ path, isAddressable }: FieldSummary, write: Write): string | undefined {
-  // A condition takes `time` for a time, even where it is a column.
-  const name = isAddressable ? formatPath(path === "time" ? "value.time" : path) : undefined;
+  const name = isAddressable ? formatPath(toTested(path)) : undefined;
   return name && write(name);
 }
 
@@ -35,7 +37,7 @@ export function whenOfType(field: FieldSummary, type: TypeCount["type"]): string
 /** All cells of delimited text are text to a condition, so their types are found by their values. */
 function writeCellType(field: FieldSummary, type: TypeCount["type"], name: string): string | undefined {
   const booleans = `(${name} = true or ${name} = false)`;
-  const comparisons = field.strings?.map((value) => formatEquals(field.path, value));
+  const comparisons = field.strings?.map((value) => formatEquals(toTested(field.path), value));
   const strings = comparisons?.includes(undefined) === false ? `(${comparisons.join(" or ")})` : undefined;
   const own = type === "boolean" ? booleans : type === "string" ? strings : undefined;
   if (own && field.types.length > 1) return own;
@@ -51,7 +53,7 @@ export function whenEqual(field: FieldSummary, { value, type, isCut }: TopValue)
     const isTime = typeof value === "string" && (type === "date" || /^\d{4}-\d\d-\d\d/.test(value));
     if (isTime && field.histogram?.of === "times" && !field.isRepeated && field.histogram.zones !== "some")
       return restrict(field, [type], `${name} >= "${value}" and ${name} <= "${value}"`);
-    const equality = formatEquals(field.path, value);
+    const equality = formatEquals(toTested(field.path), value);
     return equality && restrict(field, [type], equality);
   });
 }

@@ -36,8 +36,6 @@ export class FieldTree implements ValueVisitor<Level> {
   decimal: DecimalMark | undefined;
   /** Which limits were reached. */
   readonly limits = new Set<"fields" | "size">();
-  /** It grows whenever fields are removed, so that a shortcut can tell that its own are outdated. */
-  version = 0;
   readonly open = openContent;
   private readonly budget: MemoryBudget = { bytes: MAX_VALUES_BYTES };
   private logsBytes = 0;
@@ -52,7 +50,14 @@ export class FieldTree implements ValueVisitor<Level> {
   /** Adds a value of the current item to a field, which is the value itself or a column. */
   add(field: FieldNode, value: Decoded): void {
     this.steps = 0;
-    walkValue(value, field.own, this);
+    this.ancestors[0] = null;
+    walkValue(value, field.own, this, field === this.root ? 0 : 1);
+  }
+
+  /** Adds one more member to the value of the current item. */
+  addMember(name: string, value: Decoded): void {
+    const level = this.enterMember(this.root.own, name);
+    if (level) this.add(level.field, value);
   }
 
   visit(level: Level, type: FieldType, value: Decoded, depth: number): boolean {
@@ -103,13 +108,13 @@ export class FieldTree implements ValueVisitor<Level> {
 
   enterMember({ field }: Level, stored: Decoded): Level | undefined {
     const name = this.decimal && typeof stored === "string" ? stored.trim() : stored;
-    return (field.members.get(name) ?? this.addMember(field, name))?.own;
+    return (field.members.get(name) ?? this.createMember(field, name))?.own;
   }
 
   /** The field of a name that is no member yet. Undefined if there are too many fields. */
-  addMember(field: FieldNode, name: Decoded): FieldNode | undefined {
+  private createMember(field: FieldNode, name: Decoded): FieldNode | undefined {
     if (!field.log) field.names?.note(name);
-    const isCollapsed = typeof name !== "string" || field.names?.isCollapsed(name);
+    const isCollapsed = typeof name !== "string" || field.names?.isCollapsed(name) || this.isHidden?.(name);
     if (isCollapsed && field.others) return field.others;
     if (this.size >= MAX_FIELDS) {
       field.isOpen = true;
@@ -146,7 +151,6 @@ export class FieldTree implements ValueVisitor<Level> {
   private readAgain(level: Level, depth: number): void {
     const { field } = level;
     const current = { ...this.item };
-    this.version++;
     this.removeChildren(field);
     for (const { object, ...item } of field.log ?? []) {
       Object.assign(this.item, item);

@@ -55,6 +55,7 @@ export function selectRemarks(
         ({ numbersIn }) => numbersIn === undefined || numeric.some(({ name }) => name.trim() === numbersIn.trim()),
       )
       .filter(({ timesIn }) => timesIn === undefined || used.some(({ name }) => `${name}.`.startsWith(`${timesIn}.`)))
+      .filter(({ typesIn }) => typesIn === undefined || used.length === 0 || used.some(({ name }) => name === typesIn))
       .map((remark) => remark.text),
   ];
 }

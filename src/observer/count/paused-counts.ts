@@ -11,7 +11,8 @@ export interface PartialCount extends ApiCount {
   readonly cursor?: string;
 }
 
-type Proceed = (endsAt: number, signal: AbortSignal) => Promise<PartialCount>;
+/** `fields` pauses in the same way, with its own result. */
+type Proceed<Result = object> = (endsAt: number, signal: AbortSignal) => Promise<Result>;
 
 const paused = new WeakMap<object, BoundedMap<string, Proceed>>();
 
@@ -26,9 +27,9 @@ export function keepCount(owner: object, proceed: Proceed): string {
 }
 
 /** A cursor works once, since a count that has failed halfway may have counted a part of its step. */
-export function takeCount(owner: object, cursor: string): Proceed {
+export function takeCount<Result = PartialCount>(owner: object, cursor: string): Proceed<Result> {
   const proceed = paused.get(owner)?.get(cursor);
   paused.get(owner)?.delete(cursor);
-  if (proceed) return proceed;
+  if (proceed) return proceed as Proceed<Result>;
   throw expiredCursor();
 }

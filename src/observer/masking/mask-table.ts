@@ -9,6 +9,7 @@ import type { Table } from "../../decoders/table";
 import { isFreeText, lacksHeader, listMaskedColumns } from "../../decoders/tables/masked-columns";
 import { HiddenValues } from "../../features/masking/hidden-values";
 import { type Mask, WITHHELD } from "../../features/masking/mask";
+import { isMaskedByNeighbors } from "../../features/masking/mask-constraint";
 import { maskValue } from "../../features/masking/mask-value";
 import { VisibleField } from "../../features/masking/visible-fields";
 import { parseField } from "../../features/search/fields";
@@ -43,8 +44,14 @@ export function maskTable(table: Table, mask: Mask): Table {
     schema: table.schema,
     facts: [],
     decimal: table.decimal,
-    // The letters include those of masked cells.
-    listRemarks: () => table.listRemarks?.().map(({ letters: _, ...remark }) => remark) ?? [],
+    // The letters include those of masked cells, and the types of JSON are those of its values.
+    listRemarks: () =>
+      (table.listRemarks?.() ?? [])
+        .filter(
+          ({ typesIn }) =>
+            typesIn === undefined || table.schema || !(mask.hides(typesIn) || isMaskedByNeighbors(typesIn)),
+        )
+        .map(({ letters: _, ...remark }) => remark),
     get columns() {
       const masked = listMaskedColumns(table, mask);
       // The types of a text format are inferred from its values.

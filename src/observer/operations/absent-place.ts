@@ -35,6 +35,7 @@ const RULES: { readonly [Name in OperationName]?: AbsenceRule<Results<unknown>[N
   describe: { mayBeAbsent: () => true },
   search: { mayBeAbsent: hasReadNothing },
   count: { mayBeAbsent: hasReadNothing },
+  fields: { mayBeAbsent: hasReadNothing },
   // A job queue has no key while it is empty.
   lag: { mayBeAbsent: ({ jobQueues }) => jobQueues.length === 0 },
   locks: {
@@ -60,7 +61,7 @@ export async function runAtExistingPlace<Name extends OperationName, Link>(
   // The command line ends after its call, except that a program follows a mark.
   const isLastCall = call.frontEnd.audience !== undefined && !call.frontEnd.isAgent && name !== "mark";
   if (isKeyPrefix(call))
-    return mayHaveLeftOutKeys || !["list", "search", "count", "mark"].includes(name)
+    return mayHaveLeftOutKeys || !["list", "search", "count", "fields", "mark"].includes(name)
       ? result
       : addHints(render, result, await explainNoKeys(call, isLastCall));
   const isAbsent = await observer.find(address, signal).then(

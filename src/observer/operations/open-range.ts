@@ -1,4 +1,4 @@
-import type { ApiCount, ApiSearch } from "../../api";
+import type { ApiCount, ApiFields, ApiSearch } from "../../api";
 import { isRecord } from "../../core/collections/is-record";
 import { coverageOf, gap } from "../../core/coverage";
 import { joinSentences, text } from "../../core/text";
@@ -9,7 +9,7 @@ import { apiCoverage } from "./completeness";
 const NOT_ENDED = text("The range has not ended yet, so more may come.");
 
 /** Runs a search or count, and adds a gap if its range ends after it has begun to read. */
-export async function withOpenRange<Result extends ApiSearch<unknown> | ApiCount>(
+export async function withOpenRange<Result extends ApiSearch<unknown> | ApiCount | ApiFields<unknown>>(
   { render }: Pick<Call, "render">,
   options: unknown,
   run: () => Promise<Result>,

@@ -4,6 +4,7 @@ import type {
   ApiContent,
   ApiCount,
   ApiDecoded,
+  ApiFields,
   ApiHealth,
   ApiJobs,
   ApiLag,
@@ -24,7 +25,7 @@ import { addPending, limitLag } from "./lag-rows";
 import { withOpenRange } from "./open-range";
 import { withPositions } from "./parse-position";
 import { listProfiles, type ProfileList } from "./profiles";
-import { COUNT_INPUT, SEARCH_INPUT } from "./query-input";
+import { COUNT_INPUT, FIELDS_INPUT, SEARCH_INPUT } from "./query-input";
 import { readLocks } from "./read-locks";
 import { search } from "./search";
 import { WAIT } from "./wait";
@@ -43,6 +44,7 @@ export interface Results<Link> {
   readonly locks: ApiLocks;
   readonly search: ApiSearch<Link>;
   readonly count: ApiCount;
+  readonly fields: ApiFields<Link>;
   readonly mark: ApiMark;
   readonly changes: ApiChanges<Link>;
 }
@@ -139,6 +141,9 @@ export const OPERATIONS: { readonly [Name in OperationName]: Operation<Name> } =
   locks: operation("address", { patterns: v.optional(strings, []) }, readLocks),
   search: query(operation("profile", SEARCH_INPUT, search)),
   count: query(operation("profile", COUNT_INPUT, async (call, input) => (await import("./count")).count(call, input))),
+  fields: query(
+    operation("address", FIELDS_INPUT, async (call, input) => (await import("./fields")).listFields(call, input)),
+  ),
   mark: operation("profile", { allowTrace: v.optional(flag) }, async (call, input) =>
     (await import("./changes")).mark(call, input),
   ),
@@ -156,8 +161,11 @@ export const OPERATIONS: { readonly [Name in OperationName]: Operation<Name> } =
   ),
 };
 
-/** Adds what `search` and `count` do with their range. */
-function query<Name extends "search" | "count">({ run, ...rest }: Operation<NoInfer<Name>>): Operation<Name> {
+/** Adds what `search`, `count` and `fields` do with their range. */
+function query<Name extends "search" | "count" | "fields">({
+  run,
+  ...rest
+}: Operation<NoInfer<Name>>): Operation<Name> {
   return {
     ...rest,
     run: (call, given) => withPositions(given, (options) => withOpenRange(call, options, () => run(call, options))),

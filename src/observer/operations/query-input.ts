@@ -59,6 +59,10 @@ export const COUNT_INPUT = {
   limit: v.optional(wholeNumber(0), 1_000),
 };
 
+const { engine: _engine, ...LOCAL_QUERY_INPUT } = QUERY_INPUT;
+
+export const FIELDS_INPUT = LOCAL_QUERY_INPUT;
+
 export const SEARCH_INPUT = {
   ...QUERY_INPUT,
   query: v.optional(string),
@@ -71,4 +75,5 @@ export const SEARCH_INPUT = {
 
 export type QueryInput = v.InferOutput<v.ObjectSchema<typeof QUERY_INPUT, undefined>>;
 export type CountInput = v.InferOutput<v.ObjectSchema<typeof COUNT_INPUT, undefined>>;
+export type FieldsInput = v.InferOutput<v.ObjectSchema<typeof FIELDS_INPUT, undefined>>;
 export type SearchInput = v.InferOutput<v.ObjectSchema<typeof SEARCH_INPUT, undefined>>;

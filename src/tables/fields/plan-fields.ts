@@ -1,5 +1,4 @@
 import { TimeSlice } from "../../core/deadline";
-import { usesShortcuts } from "../../core/shortcuts";
 import type { Text } from "../../core/text";
 import { isNotJsonRow } from "../../core/values/not-json";
 import type { Table } from "../../decoders/table";
@@ -45,7 +44,8 @@ export function planFields(table: Table, collector: FieldCollector, filter: RowF
         ...shared,
         first,
         ...requestPaths(filter.paths),
-        needsRows: filter.needsRows || collector.isMasked || !table.format.includes("jsonl"),
+        // Every batch of JSON has whole rows, unless it is masked.
+        needsRows: filter.needsRows || collector.isMasked,
       }),
       isOutdated: () => false,
       add: (batch, rows, signal) => addJsonRows(table, collector, batch, rows, signal),
@@ -65,7 +65,7 @@ export function planFields(table: Table, collector: FieldCollector, filter: RowF
       const hasDoubts = batch.gaps.length > 0 || batch.isIntact;
       const isRead = (at: number) => !mayHaveUnreadCells(batch, at) || !readSparseRow(batch, at).includes(undefined);
       const whole = hasDoubts ? rows.filter(isRead) : rows;
-      await columns.add(batch, whole, usesShortcuts(), signal);
+      await columns.add(batch, whole, signal);
       return Array<Text>(rows.length - whole.length).fill(explainUnreadCell(table));
     },
     listUsedColumns,
@@ -83,13 +83,20 @@ async function addJsonRows(
   const slice = new TimeSlice();
   let row = 0;
   const origin = { locate: () => ({ row }) };
-  for (const at of rows) {
+  const { records } = batch;
+  const { tree } = collector;
+  const shared = [...(records?.shared ?? [])].map(([column, cell]) => ({ name: table.columns[column]?.name, cell }));
+  for (let index = 0; index < rows.length; index++) {
+    const at = rows[index] as number;
     row = batch.first + at;
-    const cells = batch.row?.(at) ?? [];
-    const named = toNamedRow(table, cells);
-    if (isNotJsonRow(named)) reasons.push(explainUnreadCell(table));
-    else collector.add(named, origin);
-    if (at % 64 === 0 && slice.isOver) await slice.next(signal);
+    if (records && collector.addJson(records.bytes, records.starts[at] as number, records.ends[at] as number, origin))
+      for (const { name = "", cell } of shared) tree.addMember(name, cell);
+    else {
+      const named = toNamedRow(table, batch.row?.(at) ?? []);
+      if (isNotJsonRow(named)) reasons.push(explainUnreadCell(table));
+      else collector.add(named, origin);
+    }
+    if (index % 64 === 0 && slice.isOver) await slice.next(signal);
   }
   return reasons;
 }

@@ -7,6 +7,7 @@ import type { Column, Table } from "../../table";
 import type { Part } from "../parts";
 import { convertDurations } from "./duration-units";
 import { ABSENT, type CellSource, type Layout } from "./layout";
+import { TypeConflicts } from "./type-conflicts";
 
 /** The columns of a directory without a schema: those of its files, merged by name, and the keys of its folders. */
 export class MergedLayout implements Layout {
@@ -17,6 +18,11 @@ export class MergedLayout implements Layout {
   private first: { readonly file: Table; readonly path: string } | undefined;
   /** paths of files whose columns are not those of the first */
   private readonly others = new Set<string>();
+  private readonly conflicts = new TypeConflicts();
+
+  get remarks() {
+    return this.conflicts.listRemarks();
+  }
 
   /** The same list until a file adds a column. */
   get columns(): readonly Column[] {
@@ -60,6 +66,9 @@ export class MergedLayout implements Layout {
       if (!known) this.known.set(identity, { column, index });
     };
     for (const [index, column] of file.columns.entries()) if (!keys.has(column.name)) add(column, { index });
+    // Delimited text declares no types, and JSON with so many names has data in them.
+    if (file.schema || (!file.format.includes("csv") && file.columns.length <= DENSE_LENGTH))
+      for (const column of file.columns) if (!keys.has(column.name)) this.conflicts.note(column, path);
     for (const [name, value] of keys) add({ name, type: "text" }, { value });
     this.first ??= { file, path };
     const model = this.first.file;

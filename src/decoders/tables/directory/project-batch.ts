@@ -67,6 +67,13 @@ export async function* projectScan(
       return stored || "value" in source ? [{ ...project(column, count, stored), column }] : [];
     }),
   ];
+  const shared = new Map<number, Decoded>();
+  for (const column of present) {
+    const source = sources[column] ?? ABSENT;
+    if ("value" in source && source.value !== undefined) shared.set(column, source.value);
+  }
+  // The name of a folder takes the place of a stored column.
+  const hasAllColumns = present.length - shared.size === file.columns.length;
   for await (const batch of scanToEnd(file, storedRequest, signal)) {
     const { count, searched, gaps, isIntact } = batch;
     const vectors = request.columns.map((column) => {
@@ -78,7 +85,8 @@ export async function* projectScan(
       );
     });
     const row = batch.row && ((at: number) => projectRow(batch.row?.(at) ?? [], sources));
-    yield { count, vectors, searched: searched && projectSearched(count, searched), gaps, row, isIntact };
+    const records = batch.records && hasAllColumns ? { ...batch.records, shared } : undefined;
+    yield { count, vectors, searched: searched && projectSearched(count, searched), records, gaps, row, isIntact };
   }
 }
 

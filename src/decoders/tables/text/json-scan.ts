@@ -185,6 +185,7 @@ class JsonBlock implements TextBlock<Lines> {
       count: run.count,
       vectors: lines.plan.columns.map(({ member, paths }) => buildColumn(run, member, paths)),
       searched: text === undefined ? undefined : [buildSearched(run, text)],
+      records: run.records,
       gaps: [],
       row: (at) => this.parse(lines, from + at).row,
     };

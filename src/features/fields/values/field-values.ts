@@ -1,5 +1,6 @@
 import { clip } from "../../../core/bytes";
 import { readTime } from "../../../core/input/time";
+import { hasNanosBytes, hasZoneBytes, parseTimeBytes } from "../../../core/input/time-bytes";
 import { compareNumbers, normalizeNumber } from "../../../core/values/compare-numbers";
 import { Decimal, type Decoded, NumberLiteral } from "../../../core/values/decoded";
 import { decodedLine } from "../../../core/values/decoded-json";
@@ -16,11 +17,25 @@ const MAX_KEPT_LENGTH = 200;
 const MAX_LISTED_STRINGS = 20;
 /** Numbers with so few digits differ if their doubles do. */
 const MAX_PLAIN_DIGITS = 15;
+/** Up to this size, an integer differs from its double by less than 2^23. */
+const MAX_INTEGER = 2 ** 75;
 /** Larger numbers have no room for the bound of a bar above them. */
 const MAX_BINNED = 1e300;
-const DASH = 0x2d;
+const [DASH, POINT, ZERO] = [0x2d, 0x2e, 0x30];
+const POWERS = Float64Array.from({ length: MAX_PLAIN_DIGITS + 1 }, (_, power) => Number(`1e${power}`));
 
-const SALTS = { string: 1, number: 2, digits: 3, boolean: 4, objectId: 5, uuid: 6, binary: 7, date: 8, time: 16 };
+const SALTS = {
+  string: 1,
+  number: 2,
+  digits: 3,
+  boolean: 4,
+  objectId: 5,
+  uuid: 6,
+  binary: 7,
+  date: 8,
+  time: 9,
+  zone: 16,
+};
 
 /** Gives the text of a time, which is only asked for if it is kept. */
 export interface TimeTexts {
@@ -35,7 +50,7 @@ const hash = new ValueHash();
 export const detach = (text: string): string => (text.length < 13 ? text : ` ${text}`.slice(1));
 
 /** Whether bytes begin like `2026-03-04`. */
-export const mayBeTime = (bytes: Uint8Array, start: number, end: number): boolean =>
+const mayBeTime = (bytes: Uint8Array, start: number, end: number): boolean =>
   end - start >= 10 && bytes[start + 4] === DASH && bytes[start + 7] === DASH;
 
 /**
@@ -53,9 +68,11 @@ export class FieldValues {
   /** What rounding has taken from `sum` (Neumaier). */
   private lost = 0;
   private unbinned = 0;
-  /** The extremes of the numbers that no double stands for. */
+  /** The extremes of the long fractions, of the large integers, and of all other numbers. */
   private minDigits: string | undefined;
   private maxDigits: string | undefined;
+  private minInteger: bigint | undefined;
+  private maxInteger: bigint | undefined;
   private minDouble = Number.POSITIVE_INFINITY;
   private maxDouble = Number.NEGATIVE_INFINITY;
 
@@ -94,6 +111,7 @@ export class FieldValues {
     if (typeof value === "string") this.addText("string", value, weight, item);
     else if (typeof value === "number") this.addDouble(value, weight, item);
     else if (typeof value === "boolean") this.addBoolean(value, weight, item);
+    else if (typeof value === "bigint") this.addInteger(value, weight, item);
     else if (value instanceof Decimal) this.addDigits(value.digits, weight, item);
     else if (type === "binary") this.addBinary(value, weight, item);
     else if (type === "number") this.addDigits(`${unwrap(value)}`, weight, item);
@@ -120,11 +138,51 @@ export class FieldValues {
     this.measure(value, weight);
   }
 
+  private addInteger(value: bigint, weight: number, item: number): void {
+    const double = Number(value);
+    if (Number.isSafeInteger(double)) this.addDouble(double, weight, item);
+    else if (Math.abs(double) > MAX_INTEGER) this.addDigits(`${value}`, weight, item);
+    else {
+      hash.ofNumber(double, SALTS.number + 256 * Number(value - BigInt(double)));
+      const entry = this.counts.add(hash.high, hash.low, weight, item);
+      if (entry >= 0) this.counts.keep(entry, toKept("number", value));
+      if (this.minInteger === undefined || value < this.minInteger) this.minInteger = value;
+      if (this.maxInteger === undefined || value > this.maxInteger) this.maxInteger = value;
+      this.measure(double, weight);
+    }
+  }
+
+  /** Adds bytes such as `-12.50`. Returns false for any other notation, and for digits after a leading zero. */
+  addNumeral(bytes: Buffer, start: number, end: number, weight: number, item: number): boolean {
+    const first = bytes[start] === DASH ? start + 1 : start;
+    let units = 0;
+    let point = -1;
+    for (let at = first; at < end; at++) {
+      const digit = (bytes[at] as number) - ZERO;
+      if (digit >= 0 && digit <= 9) units = units * 10 + digit;
+      else if (digit === POINT - ZERO && point < 0 && at > first && at < end - 1) point = at;
+      else return false;
+    }
+    if (first === end || (bytes[first] === ZERO && end - first > 1 && point !== first + 1)) return false;
+    if (end - first > MAX_PLAIN_DIGITS) this.addDigits(bytes.toString("latin1", start, end), weight, item);
+    else {
+      const size = point < 0 ? units : units / (POWERS[end - 1 - point] as number);
+      this.addDouble(first > start ? -size : size, weight, item);
+    }
+    return true;
+  }
+
   /** Adds a number with any number of digits. */
   addDigits(digits: string, weight: number, item: number): void {
     const double = Number(digits);
     const isShort = digits.length <= MAX_PLAIN_DIGITS && double !== 0 && Number.isFinite(double);
-    const exact = isShort ? undefined : normalizeNumber(digits);
+    const isLarge = Math.abs(double) > Number.MAX_SAFE_INTEGER && Math.abs(double) <= MAX_INTEGER;
+    const [integer] = (isLarge && /^[-+]?\d+(?=\.?0*$)(?!\d)/.exec(digits)) || [];
+    if (integer) {
+      this.addInteger(BigInt(integer), weight, item);
+      return;
+    }
+    const exact = isShort || `${double}` === digits ? undefined : normalizeNumber(digits);
     if (!exact || compareNumbers(digits, `${double}`) === 0) {
       this.addDouble(double, weight, item);
       return;
@@ -157,10 +215,13 @@ export class FieldValues {
     const time = value.charCodeAt(4) === DASH && value.charCodeAt(7) === DASH ? readTime(value) : undefined;
     if (typeof time === "object") {
       const texts = { value: () => value };
-      const instant = time.wallClock - (time.offset ?? 0) + Math.floor(time.nanos / 1_000) / 1_000;
+      const instant = toInstant(time.wallClock - (time.offset ?? 0) + Math.floor(time.nanos / 1_000) / 1_000);
       const salt = (type === "date" ? SALTS.date : SALTS.time) + 256 * (time.nanos % 1_000);
       this.addTime(instant, time.offset !== undefined, weight, item, texts, 0, salt);
       this.settleTimes(texts);
+      // Within one microsecond, the digits decide.
+      if (instant === this.times?.min && value < `${this.earliest}`) this.earliest = detach(value);
+      if (instant === this.times?.max && value > `${this.latest}`) this.latest = detach(value);
       return;
     }
     hash.ofText(value, type === "objectId" || type === "uuid" ? SALTS[type] : SALTS.string);
@@ -168,8 +229,12 @@ export class FieldValues {
     if (entry >= 0 || this.counts.isNew) this.noteText(type, value, entry);
   }
 
-  /** Adds a string in UTF-8 that is no time. It makes a `string` of it only if that is kept. */
+  /** Adds a string in UTF-8. It makes a `string` of it only if that is kept. */
   addUtf8(bytes: Buffer, start: number, end: number, weight: number, item: number): void {
+    if (mayBeTime(bytes, start, end)) {
+      this.addTimeBytes(bytes, start, end, weight, item);
+      return;
+    }
     if (hash.ofBytes(bytes, start, end, SALTS.string) > 0x7f) {
       this.addText("string", bytes.toString(undefined, start, end), weight, item);
       return;
@@ -179,6 +244,17 @@ export class FieldValues {
     const { minText = "", maxText = "" } = this;
     const isInside = compareAscii(bytes, start, end, minText) > 0 && compareAscii(bytes, start, end, maxText) < 0;
     if (entry >= 0 || this.strings || !isInside) this.noteText("string", bytes.toString("latin1", start, end), entry);
+  }
+
+  private addTimeBytes(bytes: Buffer, start: number, end: number, weight: number, item: number): void {
+    const instant = hasNanosBytes(bytes, start, end) ? Number.NaN : parseTimeBytes(bytes, start, end);
+    if (Number.isNaN(instant)) {
+      this.addText("string", bytes.toString(undefined, start, end), weight, item);
+      return;
+    }
+    const texts = { value: () => bytes.toString("latin1", start, end) };
+    this.addTime(instant, hasZoneBytes(bytes, start, end), weight, item, texts, 0);
+    this.settleTimes(texts);
   }
 
   private countText(type: FieldType, weight: number, item: number): number {
@@ -199,10 +275,10 @@ export class FieldValues {
 
   /**
    * Adds a string that is a time. Call `settleTimes` while `texts` is still valid.
-   * @param instant Milliseconds since 1970, with the microseconds as a fraction.
+   * @param time Milliseconds since 1970, with the microseconds as a fraction.
    */
   addTime(
-    instant: number,
+    time: number,
     hasZone: boolean,
     weight: number,
     item: number,
@@ -210,7 +286,8 @@ export class FieldValues {
     slot: number,
     salt = SALTS.time,
   ): void {
-    hash.ofNumber(Math.round(instant * 1_000), salt + Number(hasZone));
+    const instant = toInstant(time);
+    hash.ofNumber(instant, salt + (hasZone ? SALTS.zone : 0));
     const entry = this.counts.add(hash.high, hash.low, weight, item);
     const isDate = salt % 256 === SALTS.date;
     if (entry >= 0) this.counts.keep(entry, toKept(isDate ? "date" : "string", detach(`${texts.value(slot)}`)));
@@ -257,24 +334,28 @@ export class FieldValues {
   }
 
   private summarizeNumbers(): Pick<FieldSummary, "min" | "max" | "mean" | "histogram"> {
-    const { numbers, minDigits, maxDigits, minDouble, maxDouble } = this;
-    const isBelow = minDigits !== undefined && compareNumbers(minDigits, `${minDouble}`) < 0;
-    const isAbove = maxDigits !== undefined && compareNumbers(maxDigits, `${maxDouble}`) > 0;
+    const { numbers, minDouble, maxDouble } = this;
+    const extremes = [
+      ...(minDouble <= maxDouble ? [minDouble + 0, maxDouble + 0] : []),
+      ...[this.minInteger, this.maxInteger, this.minDigits, this.maxDigits].filter((one) => one !== undefined),
+    ]
+      .sort((one, other) => compareNumbers(`${one}`, `${other}`))
+      .map((one) => (typeof one === "string" ? toNumber(one) : one));
     const histogram: Histogram | undefined = numbers && {
       of: "numbers",
       bars: numbers.listBars(this.hasFraction ? 0 : 1),
     };
     const mean = numbers && !this.unbinned ? (this.sum + this.lost) / numbers.total : Number.NaN;
     return {
-      ...((isBelow || minDouble <= maxDouble) && {
-        min: isBelow ? toNumber(minDigits) : minDouble + 0,
-        max: isAbove ? toNumber(maxDigits) : maxDouble + 0,
-      }),
+      ...(extremes.length > 0 && { min: extremes[0], max: extremes.at(-1) }),
       ...(Number.isFinite(mean) && { mean }),
       ...(histogram && { histogram }),
     };
   }
 }
+
+/** The same double for a microsecond, however it was computed. */
+const toInstant = (time: number): number => (Number.isInteger(time) ? time : Math.round(time * 1_000) / 1_000);
 
 const toNumber = (digits: string): Decoded => {
   if (/^[-+]?\d+$/.test(digits)) return BigInt(digits);
