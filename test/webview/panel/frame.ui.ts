@@ -92,7 +92,7 @@ describe("the frame of a page", () => {
     await send(rows, { isPartial: true });
     await button("quantity").click();
     await panel.page.getByText("Only the 5 loaded rows are sorted.").waitFor();
-    await page.getByRole("button", { name: /^Columns/ }).click();
+    await panel.page.getByRole("button", { name: /^Columns/ }).click();
     for (const name of ["note", "product"]) await panel.page.getByRole("checkbox", { name }).uncheck();
     assert.deepEqual((await panel.said("choices")).choices.fields, ["quantity"]);
   });

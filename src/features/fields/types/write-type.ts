@@ -38,6 +38,8 @@ export async function writeType(shape: Shape, language: TypeLanguage, name: stri
 /** Java allows one public class in a file, and imports only at its top. The classes need only Jackson's annotations. */
 function joinClasses(files: ReadonlyMap<string, string>): string {
   const classes = [...files].filter(([file]) => file !== "Converter.java").map(([, code]) => code);
+  // A number or a list has no class of its own.
+  if (!classes.length) return [...files.values()].join("\n");
   const imports = new Set(classes.flatMap((code) => code.match(/^import .*$/gm) ?? []));
   const bodies = classes.map((code) =>
     code

@@ -1,6 +1,7 @@
 // @needs hdfs
 
 import assert from "node:assert/strict";
+import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { servers } from "../../../../../dev/servers/shared";
 import { child, root } from "../../../../../src/core/address";
