@@ -43,6 +43,7 @@ import {
   IN_SHARED_PANEL,
   SHORTCUTS,
 } from "./manifest/features";
+import { withFolding } from "./manifest/folding";
 import { keybindings, TREE_KEYS } from "./manifest/keybindings";
 import { rowActionItems } from "./manifest/rows";
 import { SCHEMA_CATEGORY, SCHEMA_COMMANDS, SCHEMA_FILE_ITEMS, SCHEMA_PALETTE_ITEMS } from "./manifest/schemas";
@@ -69,7 +70,9 @@ const COMMANDS: Readonly<Record<string, string | undefined>> = {
   refreshAll: "refresh",
   goToAddress: undefined,
   openName: undefined,
-  goToFavorite: undefined,
+  moreCommands: undefined,
+  copySearchLink: undefined,
+  copySearchCommand: undefined,
   addSearchFavorite: "star-empty",
   keepPanelOpen: "pin",
   showLog: undefined,
@@ -137,6 +140,7 @@ const ROW_COMMANDS: Readonly<Record<string, string | undefined>> = {
   addSparkCheckpoint: undefined,
   addFavorite: undefined,
   removeFavorite: "close",
+  renameFavorite: undefined,
   openFavorite: undefined,
   acceptOffer: undefined,
   dismissOffer: "close",
@@ -249,7 +253,7 @@ function menus(): Record<string, Entry[]> {
   const tabular = `(${document} && ${ID}.hasBytes) || (${localTable} && !activeCustomEditorId)`;
   const inCode = `${ID}.hasConnections && !(resourceScheme =~ /^cluster/)`;
   return {
-    commandPalette: [
+    commandPalette: withFolding([
       ...[...Object.keys(ROW_COMMANDS), ...MENU_ONLY].map((id) => ({ command: `${ID}.${id}`, when: "false" })),
       { command: `${ID}.clearMark`, when: `${ID}.canClearMark` },
       { command: `${ID}.markAndAsk`, when: `${ID}.hasTraceAnswers` },
@@ -259,7 +263,10 @@ function menus(): Record<string, Entry[]> {
       { command: `${ID}.decodeAs`, when: hasBytes },
       { command: `${ID}.openAsTable`, when: tabular },
       { command: `${ID}.copyValue`, when: `${anyDocument} && !activeCustomEditorId` },
-      { command: `${ID}.addSearchFavorite`, when: inSearch },
+      ...["addSearchFavorite", "copySearchLink", "copySearchCommand"].map((id) => ({
+        command: `${ID}.${id}`,
+        when: inSearch,
+      })),
       { command: `${ID}.keepPanelOpen`, when: IN_PREVIEW },
       ...senders.map(([id, when]) => ({ command: `${ID}.${id}`, when })),
       { command: `${ID}.resetDraft`, when: IN_DRAFT },
@@ -285,7 +292,7 @@ function menus(): Record<string, Entry[]> {
       ...SCHEMA_PALETTE_ITEMS,
       ...featurePaletteItems(),
       ...systems.flatMap(systemPaletteItems),
-    ],
+    ]),
     "view/title": [
       // Without a profile, the welcome view has the ways to add one.
       item("addConnection", `${IN_TREE} && ${ID}.hasProfiles`, "navigation@1"),
@@ -297,6 +304,7 @@ function menus(): Record<string, Entry[]> {
       item("refreshAll", `${IN_TREE} && ${ID}.hasProfiles`, "navigation@3"),
       item("openProfilesSetting", IN_TREE, "1_settings@1"),
       item("goToAddress", IN_TREE, "2_go@1"),
+      item("moreCommands", IN_TREE, "2_go@2"),
       item("showLog", IN_TREE, "3_log@1"),
       item("openManual", IN_TREE, "3_log@2"),
       item("reportProblem", IN_TREE, "3_log@3"),
@@ -311,6 +319,7 @@ function menus(): Record<string, Entry[]> {
       item("removeProfile", profileRow, "9_remove@1"),
       ...rowActionItems(),
       item("removeFavorite", row("^favorite"), "inline@1"),
+      item("renameFavorite", row("^favorite"), "7_edit@1"),
       item("removeFavorite", row("^favorite"), "9_remove@1"),
       item("refreshNode", row("^(node .*expandable|connection)"), "inline@9"),
       item("refreshNode", row("^(node .*expandable|connection)"), "4_refresh@1"),
@@ -352,6 +361,8 @@ function menus(): Record<string, Entry[]> {
     "editor/title": [
       item("refreshDocument", readable, "navigation@1"),
       item("addSearchFavorite", inSearch, "navigation@1"),
+      item("copySearchLink", inSearch, "1_cluster@1"),
+      item("copySearchCommand", inSearch, "1_cluster@2"),
       item("keepPanelOpen", IN_PREVIEW, "navigation@0"),
       ...senders.map(([id, when]) => item(id, when, "navigation@1")),
       item(RUN_LINES, `resourceLangId == ${CONSOLE_LANGUAGE}`, "navigation@1"),

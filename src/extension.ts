@@ -14,6 +14,7 @@ import { decodeCommands } from "./vscode/commands/decode-commands";
 import { documentCommands } from "./vscode/commands/document-commands";
 import { editCommands, FileDrop } from "./vscode/commands/edit-commands";
 import { registerFocusCommands } from "./vscode/commands/focus-commands";
+import { followLink } from "./vscode/commands/follow-link";
 import { keyCommands } from "./vscode/commands/key-commands";
 import { openManual } from "./vscode/commands/open-manual";
 import { profileCommands } from "./vscode/commands/profile-commands";
@@ -30,10 +31,11 @@ import { RunningEdits } from "./vscode/edits/running-edits";
 import { SkippedQuestions } from "./vscode/edits/skipped-questions";
 import { UndoCopies } from "./vscode/edits/undo-copies";
 import { createExports } from "./vscode/extension-api";
-import { favoriteCommands } from "./vscode/favorites/favorite-commands";
+import { favoriteCommands, openFavorite } from "./vscode/favorites/favorite-commands";
 import { Favorites } from "./vscode/favorites/favorites";
 import { codeLinkCommands, registerNameHover } from "./vscode/links/code-links";
 import { linkCommands, registerLinks } from "./vscode/links/links";
+import type { Link } from "./vscode/links/parse-link";
 import { ClusterUriHandler } from "./vscode/links/uri-handler";
 import { FeatureLoader } from "./vscode/panels/feature-loader";
 import type { FeatureHost } from "./vscode/panels/frame/context";
@@ -99,7 +101,6 @@ function start(context: ExtensionContext): ClusterObserverApi {
   const host: FeatureHost = { extension: context, services, reports, reveal, editor };
   const features: FeatureLoader = new FeatureLoader(host);
   const changes = new ChangesLoader(host, reports, (places) => sidebar.tree.update(places));
-  const search = async (address: Address, wanted: string) => (await features.load()).search.open(address, wanted);
   const openAddress = async (address: Address) => {
     const row = await show(sidebar, address);
     const opens = row.type === "node" && row.node.opens;
@@ -107,6 +108,8 @@ function start(context: ExtensionContext): ClusterObserverApi {
   };
   const dropped = (edit: Edit, row: Row, answers: Answers) => editor.run(edit, [addressOfRow(row)], answers);
   const favorites = new Favorites(context.globalState);
+  const favoriteHost = { extension: context, services, favorites, features, reveal };
+  const openLink = (link: Link) => followLink({ ...favoriteHost, sidebar }, link);
   const drop = new FileDrop(dropped, log);
   const sidebar: Sidebar = new Sidebar(services, { features, favorites, state: context.workspaceState, drop });
   const offer = new OfferLoader(services, sidebar.view);
@@ -135,7 +138,7 @@ function start(context: ExtensionContext): ClusterObserverApi {
     ...registerConsole(context, services, editor),
     registerBaselines(services),
     registerNameHover(services),
-    window.registerUriHandler(new ClusterUriHandler(services, showAddress, search)),
+    window.registerUriHandler(new ClusterUriHandler(services, openLink)),
     new DataEditor(services, context.extensionUri).register(),
     ...register(services, {
       ...profileCommands(sidebar, services, sent, offer),
@@ -146,7 +149,16 @@ function start(context: ExtensionContext): ClusterObserverApi {
       ...troubleCommands(services, features),
       ...documentCommands(sidebar, services, reports),
       ...decodeCommands(services),
-      ...favoriteCommands({ services, favorites, features, reveal }),
+      ...favoriteCommands(favoriteHost),
+      goToAddress: async () =>
+        (await import("./vscode/commands/go-to-picker")).goToAnything({
+          services,
+          state: context.workspaceState,
+          listFavorites: () => favorites.all,
+          openFavorite: (favorite) => openFavorite(favoriteHost, favorite),
+          openLink,
+        }),
+      moreCommands: async () => (await import("./vscode/commands/more-commands")).showMoreCommands(context, services),
       ...goToCommands(sidebar, services, context.workspaceState),
       ...linkCommands(services, showAddress),
       ...codeLinkCommands(services, openAddress),

@@ -53,6 +53,21 @@ describe("package.json", () => {
     }
   });
 
+  it("lists at most 60 commands for Kafka, Redis and HDFS while nothing is open", () => {
+    // Each of these keys may be set in such a window. Any other term is about an open tab, or a running task.
+    const isSet =
+      /^clusterObserver\.(hasConnections|hasCheckpoints|allowsAgents|(kafka|redis|hdfs)\.(shown|has\.\w+))$|^!clusterObserver\.hasNoJobs$|^(true)?$/;
+    const holds = (when: string) =>
+      when.includes("activeSystem")
+        ? false
+        : when.split(" || ").some((all) => all.split(" && ").every((term) => isSet.test(term)));
+    const lines = listPalette().flatMap(({ when, line }) => (holds(when) ? line : []));
+    // VS Code adds three for the sidebar and its views.
+    assert.ok(lines.length + 3 <= 60, `${lines.length}: ${lines.join("\n")}`);
+    for (const daily of ["Kafka: Consumer Lag", "Redis: Lock Status", "Kafka: Reset Offsets…", "HDFS: Upload Files…"])
+      assert.ok(lines.includes(daily), daily);
+  });
+
   it("has one entry of the palette for each job, and a search for each system", () => {
     const entries = listPalette().filter(
       ({ when }) => !/activeWebviewPanelId|resourceScheme|resourceFilename/.test(when),

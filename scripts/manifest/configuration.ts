@@ -280,11 +280,22 @@ export function configuration(): Entry[] {
       defaultSnippets: [{ body: { pattern: "order (O-\\\\d+)", address: "cluster://local/redis/0/order:$1" } }],
     },
   };
+  const searches = {
+    type: "array",
+    default: [],
+    markdownDescription: "%setting.searches%",
+    items: {
+      type: "object",
+      required: ["name", "place"],
+      properties: { name: { type: "string" }, place: { type: "string" } },
+    },
+  };
   return groupSettings([
     ["profiles", profilesSchema()],
     ...settings,
     ["decode", decode],
     ["search.hide", hide],
+    ["searches", searches],
     ["links", links],
   ]);
 }

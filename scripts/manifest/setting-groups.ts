@@ -5,7 +5,7 @@ import { type Entry, ID } from "./entry";
 /** The names of each group's settings. The groups appear in this order. */
 const GROUPS: Readonly<Record<string, RegExp>> = {
   connections: /^(profiles|timeout|containers\.enabled)$/,
-  browsing: /^(pageSize|liveTrees|hover|previewSize|decode|search\.hide|links)$/,
+  browsing: /^(pageSize|liveTrees|hover|previewSize|decode|search\.hide|searches|links)$/,
   editing: /^(confirmCellEdits$|undo\.)/,
   findings: /^(changes\.|findings$|locks\.warnAfter$|programs\.)/,
   systems: new RegExp(`^(${systems.map(({ id }) => id).join("|")})\\.`),

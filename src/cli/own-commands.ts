@@ -2,7 +2,7 @@
 import type { ApiGroupLag, ApiLag } from "../api";
 import { segmentText } from "../core/address";
 import type { Connection } from "../core/contract/system";
-import { quoteForShell } from "../core/input/shell-words";
+import { formatShellCommand } from "../core/input/shell-words";
 import { inEnglish } from "../core/text";
 import { CLAIM_ADVICE, LOOP_ADVICE, SKIP_ADVICE } from "../features/lag/advice";
 import { findSystem } from "../systems/index";
@@ -17,10 +17,9 @@ export interface OwnCommand {
 /** A consumer that has not read for this long is probably dead. */
 const DEAD_AFTER_MS = 60_000;
 
-/** A command for a POSIX shell. Undefined if a word has characters that a terminal would not show as they are. */
 function formatCommand(purpose: string, words: readonly (string | undefined)[]): readonly OwnCommand[] {
-  if (!words.every((word): word is string => word !== undefined && !/[\p{C}\p{Zl}\p{Zp}\ufffd]/u.test(word))) return [];
-  return [{ purpose, line: words.map((word) => (/^[\w.,:/-]+$/.test(word) ? word : quoteForShell(word))).join(" ") }];
+  const line = words.every((word) => word !== undefined) ? formatShellCommand(words) : undefined;
+  return line ? [{ purpose, line }] : [];
 }
 
 const listServers = ({ system, values }: Connection) => findSystem(system)?.servers?.(values) ?? [];

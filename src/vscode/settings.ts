@@ -5,6 +5,7 @@ export const SECTION = "clusterObserver";
 export const LIVE_TREES = "liveTrees";
 const CONFIRM_CELL_EDITS = "confirmCellEdits";
 export const CONTAINERS_ENABLED = "containers.enabled";
+export const SEARCHES = "searches";
 export const UNDO_SIZE = "undo.maxSize";
 export const MARK_ON_DEBUG = "changes.markOnDebug";
 export const CHECKPOINT_BEFORE_FIRST_RUN = "changes.checkpointBeforeFirstRun";

@@ -55,14 +55,14 @@ describe("the sidebar beside a program that keeps writing", () => {
     await waitForRepaint();
     await page.keyboard.press("F1");
     await quickInput.asks();
-    for (const words of ["Cluster Observer: ", "Go to Address"]) {
+    for (const words of ["Cluster Observer: ", "Go to"]) {
       await page.keyboard.type(words, { delay: 50 });
       await waitForRepaint();
     }
-    assert.equal(await quickInput.text(), ">Cluster Observer: Go to Address");
-    await quickInput.says("Go to Address…");
+    assert.equal(await quickInput.text(), ">Cluster Observer: Go to");
+    await quickInput.says("Go to…");
     await page.keyboard.press("Enter");
-    await quickInput.asks("Go to Address");
+    await quickInput.asks("Go to");
     await quickInput.cancel();
   });
 

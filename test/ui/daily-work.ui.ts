@@ -230,7 +230,7 @@ describe("everyday jobs in the workbench", () => {
     await panel.search("order");
     await panel.has("the hit", (rows) => rows.length === 1);
     await press("Add Search to Favorites…");
-    await workbench.quickInput.answer("Orders");
+    await workbench.quickInput.pickAndAnswer("For Me", "Orders");
     await workbench.runCommand("View: Close All Editors");
     await workbench.restartExtension();
 
@@ -242,7 +242,9 @@ describe("everyday jobs in the workbench", () => {
     );
     await workbench.openDocument(favorites, "counter");
     await workbench.editorText("100");
-    await workbench.runCommand("Cluster Observer: Go to Favorite…", "Orders");
+    await workbench.runCommand("Cluster Observer: Go to…");
+    await workbench.quickInput.asks("Go to");
+    await workbench.quickInput.answer("Orders");
     await panel.has("the hit again", (rows) => rows.length === 1 && rows.join().includes("order"));
     await workbench.picture("favorites");
     await favorites.action("counter", "Remove from Favorites");

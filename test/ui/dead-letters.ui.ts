@@ -109,7 +109,7 @@ describe("dead letters in the workbench", () => {
 
   it("addresses a draft to the origin, as a first attempt if asked", async () => {
     await panel.button("Other Actions").click();
-    await panel.frame.getByRole("menuitem", { name: "Edit and Resend…" }).click();
+    await panel.frame.getByRole("menuitem", { name: "Edit and Send Again…" }).click();
     await workbench.editorText("kafka_dlt-original-topic");
     const lens = (hasText: string) => workbench.page.locator(".codelens-decoration:visible a", { hasText });
     await lens("Make It a First Attempt").waitFor();

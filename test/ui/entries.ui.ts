@@ -182,7 +182,7 @@ describe("the page of a collection, in the single tree", () => {
     await workbench.editorText('"total": 1.50,');
     await view.menu(at("places"), "Open as JSON");
     await workbench.editorText("oslo");
-    await workbench.runCommand("Cluster Observer: Go to Address…");
+    await workbench.runCommand("Cluster Observer: Go to…");
     await workbench.quickInput.answer("cluster://shop/redis/0/users/user:7");
     await workbench.editorText('"id": 7,');
     await view.pane.locator(".monaco-list-row.selected", { hasText: "users" }).waitFor();
@@ -415,7 +415,7 @@ describe("the page of a collection, in the single tree", () => {
     };
     const save = () => workbench.page.keyboard.press("ControlOrMeta+S");
     const open = async (index: number, content: string) => {
-      await workbench.runCommand("Cluster Observer: Go to Address…");
+      await workbench.runCommand("Cluster Observer: Go to…");
       await workbench.quickInput.answer(`cluster://shop/redis/0/work/${index}`);
       await workbench.editorText(content);
     };

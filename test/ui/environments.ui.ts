@@ -62,8 +62,8 @@ describe("the profile of a page", () => {
   const hasChip = (name: string) => eventually(name, () => chip(name).count(), Boolean);
   async function open(path: string): Promise<void> {
     await workbench.runCommand("View: Close All Editors");
-    await workbench.runCommand("Cluster Observer: Go to Address…");
-    await workbench.quickInput.asks("Go to Address");
+    await workbench.runCommand("Cluster Observer: Go to…");
+    await workbench.quickInput.asks("Go to");
     await workbench.quickInput.answer(`cluster://local/${path}`);
   }
   async function switchTo(label: string): Promise<void> {
@@ -137,7 +137,7 @@ describe("the profile of a page", () => {
     await workbench.picture("profile-table");
   });
 
-  it("has the focus after Go to Address, and passes F1 on to the palette", async () => {
+  it("has the focus after Go to, and passes F1 on to the palette", async () => {
     await open("hdfs/data/shop/warehouse");
     await panel.frame.locator(".list table:focus").waitFor();
     await workbench.page.keyboard.press("F1");

@@ -73,7 +73,7 @@ describe("the Fields tab", () => {
   const shows = (path: string, cells: RegExp) =>
     eventually(async () => assert.match((await row(path).locator("td").allInnerTexts()).join(" | "), cells));
   const open = async (address: string) => {
-    await workbench.runCommand("Cluster Observer: Go to Address…");
+    await workbench.runCommand("Cluster Observer: Go to…");
     await workbench.quickInput.answer(`cluster://rides/${address}`);
     await panel.frame.getByRole("heading", { name: address.split("/").findLast(Boolean) }).waitFor();
   };

@@ -94,12 +94,14 @@ describe("profiles and names from untrusted sources", () => {
 
   it("give texts that a box shows as they are", async () => {
     const { quickInput } = workbench;
-    await workbench.runCommand("Cluster Observer: Go to Address…");
-    await quickInput.type("[x](command:workbench.action.quit) $(trash)");
-    const said = await quickInput.message("is not an address");
-    assert.equal(visible(said), "“[x](command:workbench.action.quit) $(trash)” is not an address.");
-    const message = workbench.page.locator(".quick-input-message:visible");
-    assert.equal(await message.locator("a, .codicon").count(), 0);
+    await workbench.runCommand("Cluster Observer: Go to…");
+    await quickInput.asks("Go to");
+    await quickInput.type(
+      `cluster://theirs/redis/0?search=${encodeURIComponent("[x](command:workbench.action.quit) $(trash)")}`,
+    );
+    const description = quickInput.widget.locator(".label-description", { hasText: "workbench.action.quit" });
+    assert.match(visible(await description.innerText()), /\[x\]\(command:workbench\.action\.quit\) \$\(trash\)$/);
+    assert.equal(await description.locator("a, .codicon").count(), 0);
     await workbench.picture("hostile-box");
     await quickInput.cancel();
   });

@@ -362,12 +362,12 @@ describe("edits of Kafka in the workbench", () => {
       view = await workbench.view("Kafka", { alone: true });
       const record = ["shop", "Topics", AVRO, "0", "@0"];
       await view.expand(...record.slice(0, -1));
-      await view.menu(record, "Edit and Resend…");
+      await view.menu(record, "Edit and Send Again…");
       await workbench.editorText('"id": 21');
       await replace("21", "24");
       await produce();
       assert.deepEqual((await values()).slice(3), ["0\0"]);
-      await view.menu(record, "Edit and Resend…");
+      await view.menu(record, "Edit and Send Again…");
       await workbench.notification("your earlier draft");
       await workbench.picture("kafka-draft-resend");
       await workbench.dismiss("your earlier draft", "Reset Draft");
@@ -384,7 +384,7 @@ describe("edits of Kafka in the workbench", () => {
     it("is sent to the topic that a dead letter comes from", async () => {
       await workbench.runCommand("View: Close All Editors");
       await view.expand("shop", "Topics", DEAD, "0");
-      await view.menu(["shop", "Topics", DEAD, "0", "@0"], "Edit and Resend…");
+      await view.menu(["shop", "Topics", DEAD, "0", "@0"], "Edit and Send Again…");
       await workbench.editorText("wrong");
       await replace("wrong", "right");
       await produceLens()

@@ -109,8 +109,8 @@ describe("lists", () => {
   });
 
   it("ask which profile is meant by an address of somebody else", async () => {
-    await workbench.runCommand("Cluster Observer: Go to Address…");
-    await workbench.quickInput.asks("Go to Address");
+    await workbench.runCommand("Cluster Observer: Go to…");
+    await workbench.quickInput.asks("Go to");
     await workbench.quickInput.answer(`cluster://theirs/redis/${DB}/app:cart:1`);
     await workbench.quickInput.pick("mine");
     assert.equal(await workbench.editorText("tea"), "tea");

@@ -89,8 +89,8 @@ describe("trees beside a running program, without Refresh", () => {
     await redis.mset(keys.flatMap((key) => [`rider:${key}`, key]));
     await view.expand("dev", "db0", "rider:");
     await shows(view, /\nrider: 7 keys\n9:profile .*\n10:profile .*\n42: 2 keys\n142:profile .*\n420: 2 keys\n/);
-    await workbench.runCommand("Cluster Observer: Go to Address…");
-    await workbench.quickInput.asks("Go to Address");
+    await workbench.runCommand("Cluster Observer: Go to…");
+    await workbench.quickInput.asks("Go to");
     await workbench.quickInput.answer("cluster://dev/redis/0/rider:10:profile");
     await view.pane.locator(".monaco-list-row.selected", { hasText: "10:profile" }).waitFor();
     await workbench.editorText("10:profile");
@@ -119,8 +119,8 @@ describe("trees beside a running program, without Refresh", () => {
 
   it("reveals a folder that was joined to its key", async () => {
     const view = await workbench.view("Redis");
-    await workbench.runCommand("Cluster Observer: Go to Address…");
-    await workbench.quickInput.asks("Go to Address");
+    await workbench.runCommand("Cluster Observer: Go to…");
+    await workbench.quickInput.asks("Go to");
     await workbench.quickInput.answer("cluster://dev/redis/0/rider:9:/");
     await shows(view, /\n7:profile .*\n9: 1 key\n10:/);
     await workbench.runCommand("View: Close All Editors");

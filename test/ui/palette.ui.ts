@@ -85,6 +85,12 @@ describe("the commands for profiles that are not connected", () => {
     await quickInput.says("Kafka: Browse Records");
     await workbench.picture("palette");
     await quickInput.type(">go to");
+    await quickInput.says("Cluster Observer: Go to…");
+    assert.ok(!(await quickInput.choices()).some((title) => /^(Redis|Kafka): Go to/.test(title)));
+    await quickInput.cancel();
+    await workbench.runCommand("Cluster Observer: More Commands…");
+    await quickInput.asks("More Commands");
+    await quickInput.type("go to");
     const offered = await eventually(
       "the commands",
       () => quickInput.choices(),

@@ -207,7 +207,7 @@ describe("searching in the workbench", () => {
   });
 
   it("opens a record as a draft", async () => {
-    await detailsMenu("Edit and Resend…");
+    await detailsMenu("Edit and Send Again…");
     assert.match(await workbench.editorText('"format"'), /"customer": "Ada"/);
     await workbench.runCommand("View: Close Editor");
   });

@@ -223,8 +223,8 @@ describe("the sidebar", () => {
 
   it("goes to an address below a collapsed profile", async () => {
     await view.collapse("staging");
-    await workbench.runCommand("Cluster Observer: Go to Address…");
-    await workbench.quickInput.asks("Go to Address");
+    await workbench.runCommand("Cluster Observer: Go to…");
+    await workbench.quickInput.asks("Go to");
     await workbench.quickInput.answer("cluster://staging/redis/0/motto");
     await selects("motto");
     await redis.set("news", "1");

@@ -165,8 +165,8 @@ describe("the trees in the workbench", () => {
     const isCopied = () => workbench.page.evaluate<boolean>("navigator.clipboard.readText().then(Boolean)");
     await repeatUntil("Copy Address", copy, isCopied);
     await workbench.clipboard("cluster://local/redis/0/key");
-    await workbench.runCommand("Cluster Observer: Go to Address…");
-    await workbench.quickInput.asks("Go to Address");
+    await workbench.runCommand("Cluster Observer: Go to…");
+    await workbench.quickInput.asks("Go to");
     await workbench.quickInput.paste();
     await eventually(
       "the address to be pasted",

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import type { FrameLocator, Locator, Page } from "playwright-core";
 import { tally } from "../../dev/servers/tally";
 import { eventually } from "../support/eventually";
+import { isFolded } from "./folded-titles";
 import { savePictures } from "./pictures";
 import { restPointer, tooltipOf } from "./pointer";
 import { QuickInput } from "./quick-input";
@@ -107,6 +108,14 @@ export class WorkbenchPage {
    */
   async runCommand(title: string, choice?: string): Promise<void> {
     const { page, quickInput } = this;
+    if (isFolded(title)) {
+      await this.runCommand("Cluster Observer: More Commands…");
+      await quickInput.asks("More Commands");
+      await quickInput.type(title.replace(/…$/, ""));
+      await eventually(title, () => quickInput.tryPick(title));
+      if (choice !== undefined) await quickInput.pick(choice);
+      return;
+    }
     // The palette does not list commands that are registered after it opened.
     // Then it is opened again, which is safe: `tryPick` reports whether it has run the command.
     let attempts = 0;

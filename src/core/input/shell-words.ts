@@ -19,6 +19,12 @@ export function splitWords(line: string): string[] | undefined {
 /** Quotes a word for a POSIX shell, which then expands nothing in it. */
 export const quoteForShell = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
 
+/** A command for a POSIX shell. Undefined if a word has characters that a terminal would not show as they are. */
+export const formatShellCommand = (words: readonly string[]): string | undefined =>
+  words.some((word) => /[\p{C}\p{Zl}\p{Zp}\ufffd]/u.test(word))
+    ? undefined
+    : words.map((word) => (/^[\w.,:/-]+$/.test(word) ? word : quoteForShell(word))).join(" ");
+
 /** The inverse of `splitWords`. */
 export const joinWords = (words: readonly string[]): string =>
   words.map((word) => (/^[^\s"'\\]+$/.test(word) ? word : quoteForShell(word))).join(" ");

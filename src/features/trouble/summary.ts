@@ -37,6 +37,8 @@ export interface TroubleTarget {
   /** the ID of the worst row in the panel, and its state */
   readonly id?: string;
   readonly state?: TroubleState;
+  /** The worst row of each further connection that has findings, the worse ones first. */
+  readonly others?: readonly TroubleTarget[];
   /** set if the connection is not read because of this trace */
   readonly trace?: Text;
 }
@@ -72,6 +74,9 @@ export function summarizeTrouble(topic: TroubleTopic, all: readonly ConnectionFi
     .flatMap(({ connection, findings }) => findings.map((finding) => ({ connection, ...finding })))
     .sort(bySeverity);
   const [worst] = findings;
+  const [target, ...others] = [...Map.groupBy(findings, ({ connection }) => connection.connection).values()].flatMap(
+    ([own]) => (own ? { connection: own.connection, id: own.id, state: own.state } : []),
+  );
   const counts = countFindings(findings, topic === "jobs", topic === "lag").map(({ words }) => words);
   const hasHint = findings.some(({ state }) => isHint(state));
   const isChecking = all.some(({ result }) => (isUnread(result) ? result.cause === "checking" : result.isProvisional));
@@ -93,8 +98,8 @@ export function summarizeTrouble(topic: TroubleTopic, all: readonly ConnectionFi
     level: worst && worst.severity !== "info" ? worst.severity : quiet,
     words: [...(worst ? counts : calm), ...caveats],
     gaps,
-    target: worst
-      ? { connection: worst.connection, id: worst.id, state: worst.state }
+    target: target
+      ? { ...target, ...(others.length > 0 && { others }) }
       : { connection: (read.find(({ rows }) => rows > 0) ?? first).connection },
   };
 }

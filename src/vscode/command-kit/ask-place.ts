@@ -3,11 +3,11 @@ import type { Address } from "../../core/address";
 import type { Text } from "../../core/text";
 import type { Observer } from "../../observer/observer";
 import { localize } from "../localize";
-import { pickConnection } from "./command";
+import { chooseConnection, findCurrentPlace } from "./current-place";
 import { askInConnection } from "./go-to";
 
 /**
- * Asks for a connection, and then for something in it.
+ * The current place if it is in such a system. Otherwise, it asks for a connection, and then for something in it.
  * @param systems the ids of the systems that can do the job; absent: all
  */
 export async function askPlace(
@@ -17,6 +17,8 @@ export async function askPlace(
 ): Promise<Address | undefined> {
   const list = () => observer.connections().filter(({ system }) => systems?.includes(system) ?? true);
   const none = l10n.t("No profile has a connection that supports this command yet.");
-  const connection = await pickConnection(list, { title: localize(title), none });
+  const current = findCurrentPlace();
+  if (current?.path.length && list().some((one) => one === observer.connection(current))) return current;
+  const connection = await chooseConnection(list, { title: localize(title), none });
   return connection && askInConnection(observer, connection, title);
 }

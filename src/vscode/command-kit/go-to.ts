@@ -1,6 +1,6 @@
-import { commands as editorCommands, l10n, type Memento, window } from "vscode";
+import { commands as editorCommands, l10n, type Memento } from "vscode";
 import { LAST_PROFILE_KEY } from "../../connections/stored";
-import { type Address, child, connectionAddress, formatAddress, parseAddress, root } from "../../core/address";
+import { type Address, child, connectionAddress, formatAddress, root } from "../../core/address";
 import type { Connection } from "../../core/contract/system";
 import type { Text } from "../../core/text";
 import type { Observer } from "../../observer/observer";
@@ -15,18 +15,19 @@ import type { Sidebar } from "../tree/sidebar";
 import { openRow, PRESERVE_FOCUS, SHOW_SERVER, toUri } from "../uris";
 import { askAddress } from "./ask-address";
 import { addressOfTarget, type Command, connectionItem, listOrAddConnection, pickConnection, pickOne } from "./command";
+import { findCurrentConnection } from "./current-place";
 import { getSelectedText } from "./selection";
 
-/** The “Go to…” commands of each system (`clusterObserver.<system>.<goTo>`), its fixed rows, and `clusterObserver.goToAddress`. */
+/** The “Go to…” commands of each system (`clusterObserver.<system>.<goTo>`), and its fixed rows. */
 export function goToCommands(sidebar: Sidebar, services: Services, state: Memento): Record<string, Command> {
-  const commands: Record<string, Command> = { goToAddress: () => goToAddress(sidebar, services) };
+  const commands: Record<string, Command> = {};
   for (const system of systems) {
     const { id, title } = system;
     const list = () => services.observer.connections().filter((one) => one.system === id);
     const pick = () => pickConnection(list, { title, none: l10n.t("No profile has a connection to {0} yet.", title) });
     for (const [name, { segment, needs }] of Object.entries(system.menus?.fixedRows ?? {})) {
       commands[`${id}.${name}`] = async () => {
-        const top = await pick();
+        const top = findCurrentConnection(list()) ?? (await pick());
         if (!top) return;
         if (system.offers?.overview?.tabs?.some((tab) => tab.id === segment))
           await editorCommands.executeCommand(SHOW_SERVER, toUri(child(top, segment)));
@@ -82,28 +83,14 @@ export async function askInConnection(
 export const formatPromptTitle = (command: Text, { profile, connection }: Address): string =>
   escapeMarkup(`${localize(command).replace(/…$/, "")}: ${profile} › ${connection}`);
 
-async function goToAddress(sidebar: Sidebar, { observer }: Services): Promise<void> {
-  const typed = await window.showInputBox({
-    title: l10n.t("Go to Address"),
-    prompt: l10n.t("An address, as copied by “Copy Address”"),
-    placeHolder: "cluster://local/redis/0/app:user:42",
-    ignoreFocusOut: true,
-    validateInput: (text) =>
-      !text || parseAddress(text) ? undefined : escapeMarkup(l10n.t("“{0}” is not an address.", text)),
-  });
-  const parsed = typed ? parseAddress(typed) : undefined;
-  const address = parsed && (observer.connection(parsed) ? parsed : await askProfile(observer, parsed));
-  if (address) await goTo(sidebar, address);
-}
-
 /** An address copied by somebody else names their profile: asks which of the user's own to use. */
-async function askProfile(observer: Observer, parsed: Address): Promise<Address | undefined> {
+export async function askProfile(observer: Observer, parsed: Address): Promise<Address | undefined> {
   // A connection has the name of its system unless its profile has two of them.
   const list = () => observer.connections().filter(({ name, system }) => [name, system].includes(parsed.connection));
   const alike = await listOrAddConnection(list, l10n.t("No profile has a connection for {0}.", formatAddress(parsed)));
   if (observer.connection(parsed)) return parsed;
   const chosen = await pickOne(alike.map(connectionItem), {
-    title: l10n.t("Go to Address"),
+    title: l10n.t("Go to"),
     placeHolder: escapeMarkup(l10n.t("You have no profile “{0}”. Select a profile to use instead.", parsed.profile)),
   });
   return chosen && { ...parsed, ...connectionAddress(chosen.connection), path: parsed.path };
@@ -118,7 +105,7 @@ export async function show(sidebar: Sidebar, address: Address): Promise<Row> {
 }
 
 /** Like `show`, but also opens the page of a topic or folder, and gives it the focus. */
-async function goTo(sidebar: Sidebar, address: Address): Promise<void> {
+export async function goTo(sidebar: Sidebar, address: Address): Promise<void> {
   const row = await show(sidebar, address);
   const page = row.type === "node" && row.node.expandable && buildPageCommand(row.node);
   if (page)

@@ -1,4 +1,5 @@
-import { Disposable, l10n, type WebviewPanel } from "vscode";
+import { Disposable, EventEmitter, l10n, type WebviewPanel } from "vscode";
+import type { Address } from "../../core/address";
 import { noteUnexpected } from "../../core/unexpected-errors";
 import type { CommandEvent, CommandRequest, PageCommand } from "../../webview/shared/page-commands";
 
@@ -8,6 +9,8 @@ const MAX_WAIT_MS = 15_000;
 /** The webview of a page or a data file, as the palette's commands see it. */
 interface OpenPage {
   readonly panel: WebviewPanel;
+  /** The place that it shows. A local file has none. */
+  getAddress(): Address | undefined;
   /** When it last got the focus, by `performance.now()`. */
   focusedAt: number;
   /** Resolves with false if the page had nothing to do. */
@@ -16,13 +19,24 @@ interface OpenPage {
 
 const pages = new Set<OpenPage>();
 
+const changed = new EventEmitter<void>();
+
+/** The active page, or the place that it shows, may have changed. */
+export const onDidChangePage = changed.event;
+export const notePageChange = (): void => changed.fire();
+
 export const findActivePage = (): OpenPage | undefined => [...pages].find(({ panel }) => panel.active);
 
 /** Lets the palette's commands reach a webview, and passes its other messages to `receive`. */
-export function listenToPage(panel: WebviewPanel, receive: (message: unknown) => void): Disposable {
+export function listenToPage(
+  panel: WebviewPanel,
+  getAddress: OpenPage["getAddress"],
+  receive: (message: unknown) => void,
+): Disposable {
   const waiting: ((isDone: boolean) => void)[] = [];
   const page: OpenPage = {
     panel,
+    getAddress,
     focusedAt: 0,
     run: (command, argument) =>
       new Promise((resolve, reject) => {
@@ -36,8 +50,10 @@ export function listenToPage(panel: WebviewPanel, receive: (message: unknown) =>
       }),
   };
   pages.add(page);
+  notePageChange();
   return Disposable.from(
-    { dispose: () => pages.delete(page) },
+    { dispose: () => pages.delete(page) && notePageChange() },
+    panel.onDidChangeViewState(notePageChange),
     panel.webview.onDidReceiveMessage((message: CommandEvent | undefined) => {
       if (message?.type === "focused") page.focusedAt = performance.now();
       else if (message?.type === "uncaught") noteUnexpected(message);

@@ -7,6 +7,7 @@ import { formatValue } from "../../observer/decoding/formatted-value";
 import { findSystem, systems } from "../../systems/index";
 import { askAddress } from "../command-kit/ask-address";
 import { type Command, pickConnection, pickOne } from "../command-kit/command";
+import { findCurrentConnection, findShownPlace, isInTree } from "../command-kit/current-place";
 import { formatPromptTitle } from "../command-kit/go-to";
 import { findActivePage } from "../command-kit/open-pages";
 import { canBeSaved, explainReadOnly } from "../documents/savable";
@@ -30,8 +31,9 @@ export function editCommands(sidebar: Sidebar, services: Services, editor: EditR
       `${system.id}.${edit.id}`,
       async (row?: Row, rows?: readonly Row[]) => {
         if (!row && (await runOnPage(sidebar, system, edit))) return;
+        const shown = row || isInTree() ? undefined : await findShownTarget(services, system, edit);
         const selected = sidebar.selected.filter((one) => connectionOf(one).system === system.id);
-        const targets = selectTargets(edit, row, rows?.filter(isRow) ?? (row ? [row] : selected));
+        const targets = shown ? [shown] : selectTargets(edit, row, rows?.filter(isRow) ?? (row ? [row] : selected));
         const addresses = targets.length ? targets : await askTarget(system, services, edit);
         if (edit.opens !== "document") return editor.run(edit, addresses);
         const [first] = addresses;
@@ -50,6 +52,15 @@ async function runOnPage({ lastUse }: Sidebar, system: System, { id }: Edit): Pr
   return page !== undefined && page.focusedAt > usedAt && page.run("itemAction", `${system.id}.${id}`);
 }
 
+/** The item that the active tab shows, if the edit applies to it. */
+async function findShownTarget({ observer }: Services, system: System, edit: Edit): Promise<Address | undefined> {
+  const shown = findShownPlace();
+  if (!shown?.path.length || observer.connection(shown)?.system !== system.id) return undefined;
+  // The edit reports a failing server itself.
+  const node = await observer.find(shown, new AbortController().signal).catch(() => undefined);
+  return node && edit.on.includes(node.kind) ? shown : undefined;
+}
+
 /** Opens a value that can be saved as a document. For any other, it says why not, and offers to replace it as a whole. */
 async function editDocument(edit: Edit, address: Address, { documents }: Services, editor: EditRunner): Promise<void> {
   const uri = toUri(address);
@@ -65,9 +76,10 @@ async function editDocument(edit: Edit, address: Address, { documents }: Service
 async function askTarget(system: System, { observer, profiles }: Services, edit: Edit): Promise<readonly Address[]> {
   const list = () => observer.connections().filter((connection) => connection.system === system.id);
   const question = { title: formatTitle(edit), none: l10n.t("No profile has a connection to {0} yet.", system.title) };
-  const connection = await (edit.reads
-    ? pickConnection(list, question)
-    : pickEditableConnection(profiles, list, question));
+  const current = findCurrentConnection(list());
+  if (current && !edit.reads && !(await ensureEditable(profiles, current))) return [];
+  const connection =
+    current ?? (await (edit.reads ? pickConnection(list, question) : pickEditableConnection(profiles, list, question)));
   if (connection && edit.group === "remove" && edit.on.includes(`${system.id}.database`))
     return askDatabase(observer, edit, connection);
   const goTo = system.goTo.find(({ id }) => id === edit.goTo);

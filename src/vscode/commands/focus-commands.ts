@@ -3,7 +3,9 @@ import { formatAddress } from "../../core/address";
 import type { System } from "../../core/contract/system";
 import { findSystem, systems } from "../../systems/index";
 import { pickOne, register } from "../command-kit/command";
-import { findActivePage } from "../command-kit/open-pages";
+import { findShownPlace, trackCurrentPlace } from "../command-kit/current-place";
+import { ACTIVE_SYSTEM } from "../command-kit/folded-commands";
+import { findActivePage, onDidChangePage } from "../command-kit/open-pages";
 import { escapeMarkup } from "../escape-markup";
 import { confirmDone, inform } from "../notifications";
 import type { Services } from "../services";
@@ -25,7 +27,18 @@ export function registerFocusCommands(sidebar: Sidebar, services: Services): Dis
     return view.visible && lastUse && lastUse.at > leftAt ? findSystem(lastUse.system) : undefined;
   };
   const { Keyboard, Mouse } = TextEditorSelectionChangeKind;
+  let activeSystem: string | undefined;
+  const updateSystem = () => {
+    const [before, place] = [activeSystem, findShownPlace()];
+    activeSystem = place && services.observer.connection(place)?.system;
+    if (activeSystem !== before)
+      void commands.executeCommand("setContext", `${SECTION}.${ACTIVE_SYSTEM}`, activeSystem);
+  };
+  updateSystem();
   return [
+    trackCurrentPlace(sidebar),
+    onDidChangePage(updateSystem),
+    window.onDidChangeActiveTextEditor(updateSystem),
     window.onDidChangeTextEditorSelection(({ kind }) => {
       if (kind === Keyboard || kind === Mouse) editorUsedAt = performance.now();
     }),

@@ -7,11 +7,11 @@ import {
   type Command,
   connectionOfTarget,
   listOrAddConnection,
-  pickConnection,
   pickOne,
   requireRow,
   type Target,
 } from "../command-kit/command";
+import { chooseConnection } from "../command-kit/current-place";
 import { findProfile } from "../documents/access";
 import { allowEditing } from "../edits/allow-editing";
 import { escapeMarkup } from "../escape-markup";
@@ -50,7 +50,7 @@ export function profileCommands(
   const onConnection = (run: (connection: Connection) => unknown) => async (target?: Target) => {
     const none = l10n.t("No profile has a connection yet.");
     const own = connectionOfTarget(target);
-    const picked = own ? undefined : await pickConnection(() => observer.connections(), { none });
+    const picked = own ? undefined : await chooseConnection(() => observer.connections(), { none });
     const connection = own ?? (picked && observer.connection(picked));
     if (connection) await run(connection);
   };

@@ -6,7 +6,7 @@ import type { FeatureLoader } from "../panels/feature-loader";
 import { saveAllowTrace } from "../profiles/save-allow-trace";
 import type { Services } from "../services";
 
-/** A click on a row such as "Locks · 2 leaked" opens the panel at the culprit. */
+/** A click on a row such as "Locks · 2 leaked" opens the panel of each connection that it counts, with the worst in front. */
 export function troubleCommands({ observer }: Services, features: FeatureLoader): Record<string, Command> {
   return {
     async showTrouble(topic: TroubleTopic, target: TroubleTarget) {
@@ -15,7 +15,7 @@ export function troubleCommands({ observer }: Services, features: FeatureLoader)
       if (consent === "always") await saveAllowTrace(observer, target.connection);
       else if (target.trace) (await observer.monitors()).trouble.allowTrace(target.connection);
       const panels = await features.load();
-      await panels[topic].showTrouble(target);
+      for (const one of [target, ...(target.others ?? [])].toReversed()) await panels[topic].showTrouble(one);
     },
   };
 }

@@ -8,7 +8,7 @@ import { Failure } from "../../core/failure";
 import { findSystem, systems } from "../../systems/index";
 import { addressOfTarget, type Command, requireRow } from "../command-kit/command";
 import { copyValue } from "../command-kit/copy-value";
-import { linkTo } from "../links/uri-handler";
+import { linkTo } from "../links/parse-link";
 import { copy } from "../notifications";
 import type { Services } from "../services";
 import { SECTION } from "../settings";
@@ -96,6 +96,10 @@ export function setProfileContexts({ observer, profiles }: Services): void {
   const hasProfiles = profiles.all.length + profiles.problems.length > 0;
   void setContext("hasProfiles", hasProfiles);
   void setContext("noProfiles", !hasProfiles);
+  void setContext(
+    "allowsAgents",
+    profiles.all.some(({ agents }) => agents),
+  );
   void setContext("hasConnections", connections.length > 0);
   for (const { id, menus } of systems) {
     void setContext(

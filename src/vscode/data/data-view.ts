@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { type Disposable, l10n, RelativePattern, Uri, type WebviewPanel, window, workspace } from "vscode";
-import { SCHEME } from "../../core/address";
+import { addressFromUriParts, SCHEME } from "../../core/address";
 import { formatSuggestion } from "../../core/address-mapping";
 import { takesSpark } from "../../core/contract/spark";
 import { Failure } from "../../core/failure";
@@ -82,7 +82,7 @@ export function showDataFile(uri: Uri, panel: WebviewPanel, services: Services):
   const subscriptions = [
     { dispose: services.wantedRows.onDidChange(showWantedRow) },
     panel.onDidChangeViewState(showWantedRow),
-    listenToPage(panel, receive),
+    listenToPage(panel, () => addressFromUriParts(uri), receive),
     { dispose: services.profiles.onDidChange(showProfile) },
     table,
   ];

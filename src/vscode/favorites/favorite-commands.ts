@@ -5,53 +5,39 @@ import { shown } from "../../core/bytes";
 import { Failure } from "../../core/failure";
 import { text } from "../../core/text";
 import { findSystem } from "../../systems/index";
-import { type Command, pickOne, requireRow } from "../command-kit/command";
-import { escapeMarkup } from "../escape-markup";
+import { type Command, requireRow } from "../command-kit/command";
 import { localize } from "../localize";
 import { confirmDone } from "../notifications";
-import type { FeatureLoader } from "../panels/feature-loader";
-import type { Services } from "../services";
-import { type FavoriteRow, formatPlace } from "../tree/favorite-rows";
+import type { FavoriteRow } from "../tree/favorite-rows";
 import { addressOfRow, connectionOf, type Row } from "../tree/rows";
 import { openRow } from "../uris";
-import type { Favorites } from "./favorites";
+import type { Favorite } from "./favorites";
+import type { SearchHost } from "./search-commands";
 
-interface FavoriteHost {
-  readonly services: Services;
-  readonly favorites: Favorites;
-  readonly features: FeatureLoader;
+export const loadSearchCommands = () => import("./search-commands");
+
+export interface FavoriteHost extends SearchHost {
   reveal(address: Address): Promise<void>;
 }
 
 export function favoriteCommands(host: FavoriteHost): Record<string, Command> {
-  const { services, favorites, features } = host;
+  const { favorites } = host;
   const add = async (favorite: StoredFavorite) => {
     await favorites.add(favorite);
     confirmDone(l10n.t("Added to Favorites: {0}", shown(favorite.label)));
   };
   return {
     addFavorite: (row?: Row) => add(toFavorite(requireRow(row))),
-    addSearchFavorite: async () => {
-      const active = (await features.load()).search.active();
-      if (!active) return;
-      const { address, search, name } = active;
-      const prompt = l10n.t("A name for this search");
-      const options = { title: l10n.t("Add to Favorites"), prompt, value: name, ignoreFocusOut: true };
+    addSearchFavorite: async () => (await loadSearchCommands()).saveSearch(host),
+    copySearchLink: async () => (await loadSearchCommands()).copySearchLink(host),
+    copySearchCommand: async () => (await loadSearchCommands()).copySearchCommand(host),
+    renameFavorite: async ({ favorite }: FavoriteRow) => {
+      const options = { title: l10n.t("Rename Favorite"), value: favorite.label, ignoreFocusOut: true };
       const label = (await window.showInputBox(options))?.trim();
-      if (label) await add({ address, label, icon: "search", search });
+      if (label) await favorites.add({ ...favorite, label });
     },
     removeFavorite: ({ favorite }: FavoriteRow) => favorites.remove(favorite),
-    openFavorite: (favorite: StoredFavorite) => open(host, favorite),
-    goToFavorite: async () => {
-      const items = favorites.all.map((favorite) => ({
-        label: `$(${favorite.icon}) ${escapeMarkup(shown(favorite.label))}`,
-        description: escapeMarkup(formatPlace(favorite, services.profiles)),
-        favorite,
-      }));
-      const none = l10n.t("There are no favorites yet. Use “Add to Favorites” on a row or a search.");
-      const picked = await pickOne(items, { none, title: l10n.t("Go to Favorite") });
-      if (picked) await open(host, picked.favorite);
-    },
+    openFavorite: (favorite: Favorite) => openFavorite(host, favorite),
   };
 }
 
@@ -67,7 +53,9 @@ function toFavorite(row: Row): StoredFavorite {
   return { address, label: name ?? (title ? localize(title) : label), icon, isDocument, opensEntries };
 }
 
-async function open({ services, features, reveal }: FavoriteHost, favorite: StoredFavorite): Promise<void> {
+export async function openFavorite(host: FavoriteHost, favorite: Favorite): Promise<void> {
+  if (favorite.shared) return (await loadSearchCommands()).openSharedSearch(host, favorite.shared);
+  const { services, features, reveal } = host;
   const address = parseAddress(favorite.address);
   // The address of Find Everywhere is that of a profile.
   const isKnown =

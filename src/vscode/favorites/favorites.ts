@@ -1,48 +1,81 @@
-import { type Disposable, EventEmitter, type Memento } from "vscode";
+import { ConfigurationTarget, Disposable, EventEmitter, type Memento, workspace } from "vscode";
 import { FAVORITES_KEY, type StoredFavorite } from "../../connections/stored";
 import { isRecord } from "../../core/collections/is-record";
 import { same } from "../../core/collections/same";
+import { isSharedSearch, type SharedSearch } from "../links/shared-search";
+import { SEARCHES, SECTION } from "../settings";
 
-/** The user's favorites, in the order in which they were added. All windows share them. */
+/** A search of the project has `shared`, and its place as its address. */
+export type Favorite = StoredFavorite & { readonly shared?: SharedSearch };
+
+/** The searches of the project, and then the user's favorites, which all windows share. */
 export class Favorites implements Disposable {
   private readonly changed = new EventEmitter<void>();
   readonly onDidChange = this.changed.event;
+  private readonly subscriptions = Disposable.from(
+    this.changed,
+    workspace.onDidChangeConfiguration(
+      (event) => event.affectsConfiguration(`${SECTION}.${SEARCHES}`) && this.changed.fire(),
+    ),
+  );
 
   constructor(private readonly memory: Memento) {}
 
-  get all(): readonly StoredFavorite[] {
-    return this.stored().filter(isFavorite);
+  get all(): readonly Favorite[] {
+    return [
+      ...this.listStored(true).filter(isSharedSearch).map(toFavorite),
+      ...this.listStored(false).filter(isFavorite),
+    ];
   }
 
-  /** Replaces a favorite for the same row or search in its place. */
-  add(favorite: StoredFavorite): Promise<void> {
-    const stored = this.stored();
+  /** Replaces a favorite for the same row or search in its place, which also renames it. */
+  add(favorite: Favorite): Promise<void> {
+    const { shared, label } = favorite;
+    const stored = this.listStored(shared !== undefined);
     const index = stored.findIndex((other) => isSame(favorite, other));
-    return this.store(index < 0 ? [...stored, favorite] : stored.with(index, favorite));
+    const entry = shared ? Object.assign({ name: label }, shared, { name: label }) : favorite;
+    return this.store(favorite, index < 0 ? [...stored, entry] : stored.with(index, entry));
   }
 
-  remove(favorite: StoredFavorite): Promise<void> {
-    return this.store(this.stored().filter((other) => !isSame(favorite, other)));
+  remove(favorite: Favorite): Promise<void> {
+    const stored = this.listStored(favorite.shared !== undefined);
+    return this.store(
+      favorite,
+      stored.filter((other) => !isSame(favorite, other)),
+    );
   }
 
   /** Includes entries that only a later version can read, so that they are written back. */
-  private stored(): readonly unknown[] {
-    const stored = this.memory.get<unknown>(FAVORITES_KEY);
+  private listStored(isShared: boolean): readonly unknown[] {
+    const stored = isShared ? workspace.getConfiguration(SECTION).get(SEARCHES) : this.memory.get(FAVORITES_KEY);
     return Array.isArray(stored) ? stored : [];
   }
 
-  private async store(favorites: readonly unknown[]): Promise<void> {
-    await this.memory.update(FAVORITES_KEY, favorites);
+  private async store({ shared }: Favorite, entries: readonly unknown[]): Promise<void> {
+    if (shared)
+      await workspace
+        .getConfiguration(SECTION)
+        .update(SEARCHES, entries.length ? entries : undefined, ConfigurationTarget.Workspace);
+    else await this.memory.update(FAVORITES_KEY, entries);
     this.changed.fire();
   }
 
   dispose(): void {
-    this.changed.dispose();
+    this.subscriptions.dispose();
   }
 }
+
+export const toFavorite = (shared: SharedSearch): Favorite => ({
+  address: shared.place,
+  label: shared.name ?? shared.place,
+  icon: "search",
+  shared,
+});
 
 const isFavorite = (entry: unknown): entry is StoredFavorite =>
   isRecord(entry) && [entry.address, entry.label, entry.icon].every((part) => typeof part === "string");
 
-const isSame = ({ address, search }: StoredFavorite, other: unknown): boolean =>
-  isFavorite(other) && other.address === address && same(other.search, search);
+const isSame = ({ address, search, shared }: Favorite, other: unknown): boolean =>
+  shared
+    ? isSharedSearch(other) && same({ ...other, name: "" }, { ...shared, name: "" })
+    : isFavorite(other) && other.address === address && same(other.search, search);

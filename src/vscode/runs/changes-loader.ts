@@ -1,5 +1,7 @@
+import { readdir } from "node:fs/promises";
+import { join } from "node:path";
 import { type Disposable, type Uri, window } from "vscode";
-import { LAST_RESULT_KEY } from "../../connections/stored";
+import { CHECKPOINTS_FOLDER, LAST_RESULT_KEY } from "../../connections/stored";
 import type { Address } from "../../core/address";
 import type { MarkState } from "../../features/changes/runs/current-mark";
 import type { EditorCheckpoints, LastRun } from "../checkpoints/editor-checkpoints";
@@ -20,6 +22,7 @@ export class ChangesLoader {
   private checkpoints?: Promise<EditorCheckpoints>;
   private loading?: Promise<EditorMark>;
   private loaded?: EditorMark;
+  private readonly hasCheckpoints = new ContextFlag("hasCheckpoints");
   private readonly canClear = new ContextFlag("canClearMark");
 
   constructor(
@@ -48,12 +51,14 @@ export class ChangesLoader {
           (await this.load()).clear();
           this.updateContext();
         },
-        saveCheckpoint: async () => (await this.loadCheckpoints()).save(),
+        saveCheckpoint: async () => (await this.loadCheckpoints()).save().finally(() => this.updateContext()),
         restoreCheckpoint: async () => (await this.loadCheckpoints()).restore(),
-        deleteCheckpoints: async () => (await this.loadCheckpoints()).delete(),
+        deleteCheckpoints: async () => (await this.loadCheckpoints()).delete().finally(() => this.updateContext()),
         restoreAndRunAgain: async () =>
           (await this.loadCheckpoints()).restoreAndRun(this.lastRun === "none" ? findSelectedLaunch() : this.lastRun),
       }),
+      // Another window may have saved a checkpoint.
+      window.onDidChangeWindowState(({ focused }) => focused && this.updateContext()),
       window.registerWebviewPanelSerializer(`${SECTION}.changes`, {
         deserializeWebviewPanel: async (panel, state) => (await this.load()).restore(panel, state),
       }),
@@ -86,6 +91,9 @@ export class ChangesLoader {
 
   /** “Clear Mark” also deletes the result that was stored before a reload. */
   private updateContext(): void {
+    void readdir(join(this.host.extension.globalStorageUri.fsPath, CHECKPOINTS_FOLDER))
+      .catch(() => [])
+      .then((names) => this.hasCheckpoints.set(names.length > 0));
     this.canClear.set(
       this.state.phase !== "none" || this.host.extension.workspaceState.get(LAST_RESULT_KEY) !== undefined,
     );

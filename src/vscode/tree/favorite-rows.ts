@@ -5,8 +5,11 @@ import { shown } from "../../core/bytes";
 import type { Profiles } from "../../observer/profiles";
 import { SECTION } from "../settings";
 
+/** A search of the project is `shared`, and its address has no profile. */
+type ListedFavorite = StoredFavorite & { readonly shared?: object };
+
 export interface FavoriteList {
-  readonly all: readonly StoredFavorite[];
+  readonly all: readonly ListedFavorite[];
   readonly onDidChange: Event<void>;
 }
 
@@ -19,7 +22,7 @@ export interface FavoriteRow {
 export function buildFavoriteItem({ favorite }: FavoriteRow, profiles: Profiles): TreeItem {
   const item = new TreeItem(shown(favorite.label));
   item.description = formatPlace(favorite, profiles);
-  item.iconPath = new ThemeIcon("star-full");
+  item.iconPath = new ThemeIcon("shared" in favorite ? "search" : "star-full");
   item.tooltip = favorite.address;
   item.contextValue = "favorite";
   item.command = { command: `${SECTION}.openFavorite`, title: l10n.t("Open"), arguments: [favorite] };
@@ -27,7 +30,8 @@ export function buildFavoriteItem({ favorite }: FavoriteRow, profiles: Profiles)
 }
 
 /** "staging › redis" */
-export function formatPlace({ address }: StoredFavorite, profiles: Profiles): string {
+export function formatPlace({ address, shared }: ListedFavorite, profiles: Profiles): string {
+  if (shared) return l10n.t("this project");
   const { profile = "", connection = "" } = parseAddress(address) ?? {};
   const name = profiles.byId(profile)?.name;
   if (name === undefined) return l10n.t("no profile “{0}” in this window", shown(profile));

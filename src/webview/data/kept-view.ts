@@ -64,6 +64,12 @@ export class KeptView {
     return true;
   }
 
+  /** Of the actions on rows, a table has only "export". */
+  runRowsAction(ids: string | undefined): boolean {
+    if (ids === "export") this.model.exportRows();
+    return ids === "export";
+  }
+
   private keepQuery(): void {
     const { search, counting, showsFields } = this.model.state;
     const { text: filter, meaning, conditions, sort } = search ?? {};

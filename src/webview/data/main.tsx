@@ -59,6 +59,7 @@ answerCommands(vscode, {
   },
   clearFilter: () => view.clearFilter(),
   itemAction: () => false,
+  rowsAction: (ids) => view.runRowsAction(ids),
 });
 const container = document.getElementById("panel");
 if (container)

@@ -7,6 +7,7 @@ import { Ticking } from "./cell";
 import { moment } from "./format";
 import { usePanel } from "./hooks";
 import type { LinesProps, PanelProps } from "./model";
+import { listRowItems } from "./row-items";
 import { EVERYTHING } from "./search/choices";
 
 /** The heading of a panel, with the controls that all panels share: the state of the updates, and the “…” menu. */
@@ -17,12 +18,16 @@ export function Header({ rowItems, ...props }: LinesProps & { readonly rowItems?
     <PageHeader
       heading={frame.heading}
       tabs={frame.tabs}
-      more={{ label: words.more, items: [...(rowItems ?? listRowItems(props)), ...listSettings(props)] }}
+      more={{ label: words.more, items: [...(rowItems ?? listRowItems(model, props.lines)), ...listSettings(props)] }}
       drawTime={(time) => ("until" in time ? <Ticking at={time.until} /> : <Ticking at={time.since} up isRough />)}
       onAction={(action) => model.act(action, "")}
       onTab={(tab) => model.selectTab(tab)}
     >
-      {frame.body === "fields" ? <FieldsControls {...props} /> : frame.updates === "pushed" ? null : <UpdateControls {...props} />}
+      {frame.body === "fields" ? (
+        <FieldsControls {...props} />
+      ) : frame.updates === "pushed" ? null : (
+        <UpdateControls {...props} />
+      )}
       {recording ? (
         <span class="recording" title={recording.title}>
           <Icon name="record" />
@@ -65,26 +70,6 @@ function UpdateControls({ model, state, frame }: PanelProps) {
       {searches ? null : <IconButton icon="refresh" label={words.now} onPress={() => model.post({ type: "now" })} />}
     </>
   );
-}
-
-/** What can be done with all rows of the table. */
-function listRowItems({ model, state: { taken, checked }, frame, lines }: LinesProps): readonly MenuItem[] {
-  if (taken?.sections || taken?.overview?.isWholePage) return [];
-  const { words, allActions = [] } = frame;
-  const groups = taken?.search?.groups?.groups ?? taken?.fieldsView?.rows.map(({ path }) => ({ id: path }));
-  const rows = () => (groups ?? lines.map(({ row }) => row)).map(({ id }) => id);
-  const send = (type: "copy" | "export") => () => {
-    const selected = rows().filter((id) => checked?.has(id));
-    model.post(selected.length ? { type, rows: selected } : { type, rows: rows(), isWhole: true });
-  };
-  return [
-    ...(groups ? [] : allActions).map((action) => ({
-      ...action,
-      onPick: () => model.post({ type: "actionOnAll", action: action.id, rows: rows() }),
-    })),
-    { id: "copy", label: words.copyRows, icon: "copy", startsGroup: true, onPick: send("copy") },
-    { id: "export", label: words.exportRows, icon: "export", onPick: send("export") },
-  ];
 }
 
 function listSettings({

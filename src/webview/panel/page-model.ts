@@ -2,7 +2,7 @@ import { KeptView } from "../data/kept-view";
 import type { FromData } from "../data/protocol";
 import type { PageCommands } from "../shared/page-commands";
 import { hasGrid, PanelModel, type SavedState } from "./model";
-import { clearPanelFilter, refreshPanel, runItemAction } from "./panel-commands";
+import { clearPanelFilter, refreshPanel, runItemAction, runRowsAction } from "./panel-commands";
 import type { Choices, FromPanel, ToPage } from "./protocol/messages";
 
 export interface FromGrid {
@@ -25,6 +25,8 @@ export class PageModel {
   private visit: number | undefined;
   readonly commands: PageCommands = {
     itemAction: (command) => runItemAction(this.model, command),
+    rowsAction: (ids) =>
+      hasGrid(this.model.state.frame) ? this.grid.runRowsAction(ids) : runRowsAction(this.model, ids),
     refresh: () => refreshPanel(this.model),
     clearFilter: () => (hasGrid(this.model.state.frame) ? this.grid.clearFilter() : clearPanelFilter(this.model)),
   };

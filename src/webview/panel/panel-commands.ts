@@ -1,5 +1,6 @@
-import { bindActions } from "./item-actions";
+import { bindActions, listChecked } from "./item-actions";
 import { listLines, type PanelModel } from "./model";
+import { listRowItems, runOnAll } from "./row-items";
 import { ALL_TIME, EVERYTHING } from "./search/choices";
 import { withMeaning } from "./search/meaning";
 
@@ -22,6 +23,27 @@ export function clearPanelFilter(model: PanelModel): boolean {
   if (model.state.frame?.filtering !== "search" || !isNarrowed) return isFiltered;
   model.search({ ...withMeaning(search, "text"), ...ALL_TIME, text: "", key: "", partitions: "", conditions: [] });
   return true;
+}
+
+/**
+ * Runs an action on the checked rows, or else on all. Returns false if the page has none of them.
+ * @param ids of actions, with spaces between them. The first that the page has is run.
+ */
+export function runRowsAction(model: PanelModel, ids = ""): boolean {
+  const { checked, frame } = model.state;
+  const lines = listLines(model.state);
+  const rows = listChecked(lines, checked).map(({ id }) => id);
+  const items = [
+    ...(rows.length ? (frame?.selection ?? []) : []).map(({ id }) => ({
+      id,
+      onPick: () => model.post({ type: "actionOnAll", action: id, rows }),
+    })),
+    ...(frame?.exports ?? []).map(({ id }) => ({ id, onPick: () => runOnAll(model, id, lines) })),
+    ...listRowItems(model, lines),
+  ];
+  const [item] = ids.split(" ").flatMap((id) => items.find((one) => one.id === id) ?? []);
+  item?.onPick();
+  return item !== undefined;
 }
 
 /** Runs a command on the checked rows, or else on the open one. Returns false if they do not have it. */

@@ -1,11 +1,11 @@
-// The messages by which the palette's Refresh, Clear Filter and edits reach a page or a data file.
+// The messages by which the palette's commands reach a page or a data file.
 
-export type PageCommand = "refresh" | "clearFilter" | "itemAction";
+export type PageCommand = "refresh" | "clearFilter" | "itemAction" | "rowsAction";
 
 export interface CommandRequest {
   readonly type: "command";
   readonly command: PageCommand;
-  /** For "itemAction": the ID of its command, such as `redis.delete`. */
+  /** For "itemAction": the ID of its command, such as `redis.delete`. For "rowsAction": see `runRowsAction`. */
   readonly argument?: string;
 }
 

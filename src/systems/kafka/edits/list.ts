@@ -16,7 +16,7 @@ export const EDITS_OF_KAFKA: readonly Edit[] = [
   },
   {
     id: "editAndResend",
-    title: text("Edit and Resend…"),
+    title: text("Edit and Send Again…"),
     on: ["kafka.record"],
     opens: "draft",
     group: "create",

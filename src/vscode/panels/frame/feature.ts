@@ -24,6 +24,7 @@ import {
   stopWatching,
   type Target,
 } from "../../command-kit/command";
+import { chooseConnection, chooseProfile } from "../../command-kit/current-place";
 import { askInConnection } from "../../command-kit/go-to";
 import { escapeMarkup } from "../../escape-markup";
 import { localize } from "../../localize";
@@ -77,7 +78,14 @@ export function addPanel<S>(context: FeatureContext, feature: Feature, options: 
   const panels = new Panels(kind, context, intervalMs, feature.hasPreview ? context.preview : undefined);
   const { observer } = context.services;
   const pick = (system?: string) =>
-    (feature.perProfile ? pickProfile : pickConnection)(
+    // Whoever asks for the page that is in front of them wants that of another connection.
+    (feature.perProfile
+      ? panels.active
+        ? pickProfile
+        : chooseProfile
+      : panels.active && kind.onePer !== "address"
+        ? pickConnection
+        : chooseConnection)(
       () =>
         offering(id, observer.connections()).filter(
           (connection) => system === undefined || connection.system === system,

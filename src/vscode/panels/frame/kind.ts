@@ -84,16 +84,19 @@ export interface TabKind<S> {
   edit?(edit: CellEdit, connection: Address, snapshot: S): Promise<boolean>;
   /** Works like `edit`, for the values that were typed into `Frame.newRow`. */
   add?(values: NewValues, connection: Address, snapshot: S): Promise<boolean>;
-  /**
-   * Runs one of `allActions` or `selection` on these rows.
-   * @param open The row whose details are shown.
-   */
-  actOnAll?(action: string, rows: readonly string[], snapshot: S, open?: string): Promise<void>;
+  /** Runs one of `allActions` or `selection` on these rows. */
+  actOnAll?(action: string, rows: readonly string[], snapshot: S, shown?: ShownRows): Promise<void>;
   /**
    * Wraps an edit of the items of these rows, for a page that would not notice it by itself.
    * @param run Runs the edit, and resolves with true if data was changed.
    */
   wrapItemEdit?(run: () => Promise<boolean>, rows: readonly string[], snapshot: S, connection: Address): Promise<void>;
+}
+
+export interface ShownRows {
+  /** The row whose details are shown. */
+  readonly open?: string;
+  readonly checked?: readonly string[];
 }
 
 /** A panel that searches gets its rows from a subscription that takes queries. */

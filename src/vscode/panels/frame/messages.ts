@@ -118,7 +118,12 @@ const message = v.variant("type", [
   v.object({ type: v.literal("add"), values: v.record(string, string) }),
   v.object({ type: v.literal("edit"), row: string, column: string, before: string, text: string }),
   v.object({ type: v.literal("cell"), action: v.picklist(["copy", "filter", "find"]), row: string, column: string }),
-  v.object({ type: v.picklist(["actionOnAll", "itemAction"]), action: string, rows: strings }),
+  v.object({
+    type: v.picklist(["actionOnAll", "itemAction"]),
+    action: string,
+    rows: strings,
+    checked: v.optional(strings),
+  }),
   v.object({ type: v.picklist(["copy", "export"]), rows: strings, isWhole: v.optional(v.boolean()) }),
 ]);
 

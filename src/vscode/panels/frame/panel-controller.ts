@@ -30,6 +30,8 @@ interface PanelHost {
   /** Called after the choices or the snapshot have changed. @param scope see `PanelKind.scopeOf` */
   updateTitle?(choices: Choices, scope: Address | undefined): void;
   listChips?(): readonly ProfileChip[];
+  /** False in a profile that is read-only or production, where the page's main edit does not stand out. */
+  isWritingLikely?(): boolean;
   /** Asks for another profile, and opens the page there. */
   switchProfile?(choices: Choices): Promise<void>;
   readonly intervalMs: number;
@@ -110,6 +112,15 @@ export class PanelController<S> {
 
   get chosen(): Choices {
     return this.choices;
+  }
+
+  /** The zone in which the page shows and takes times. */
+  get shownZone(): string | undefined {
+    return this.view().reader.timeZone;
+  }
+
+  get snapshot(): S | undefined {
+    return this.state.snapshot;
   }
 
   /** A hidden webview no longer exists. */
@@ -226,7 +237,7 @@ export class PanelController<S> {
         this.save((snapshot) => this.kind.add?.(message.values, this.connection, snapshot));
         break;
       case "actionOnAll":
-        this.actOnAll(message.action, message.rows);
+        this.actOnAll(message.action, message.rows, message.checked);
         break;
       case "itemAction":
         this.host.attempt(() => this.actOnItems(message.action, message.rows));
@@ -349,7 +360,10 @@ export class PanelController<S> {
   private narrow(condition: string): void {
     const { frame, choices } = this;
     const search = choices.search && { ...choices.search, count: undefined };
-    this.show({ ...filterByCondition(condition, frame?.filtering, { ...choices, search }), tab: frame?.tabs?.all[0]?.id });
+    this.show({
+      ...filterByCondition(condition, frame?.filtering, { ...choices, search }),
+      tab: frame?.tabs?.all[0]?.id,
+    });
   }
 
   /** The tab is passed on even if the page has chosen it, since the other page might choose another. */
@@ -385,9 +399,9 @@ export class PanelController<S> {
     });
   }
 
-  private actOnAll(action: string, rows: readonly string[]): void {
+  private actOnAll(action: string, rows: readonly string[], checked?: readonly string[]): void {
     this.host.attempt(async () => {
-      await this.kind.actOnAll?.(action, rows, this.requireSnapshot(), this.choices.open);
+      await this.kind.actOnAll?.(action, rows, this.requireSnapshot(), { open: this.choices.open, checked });
       if (this.frame?.selection) this.host.refocus?.();
     });
   }
@@ -410,7 +424,7 @@ export class PanelController<S> {
     const table = await this.freezeTable();
     const others = to === "export" ? (table.frame.exports ?? []) : [];
     const other = await this.host.deliver(await table.deliver(rows, !isWhole), to, others);
-    if (other !== undefined) this.actOnAll(other, rows);
+    if (other !== undefined) this.actOnAll(other, rows, isWhole ? undefined : rows);
   }
 
   private async actOnCell(action: CellAction, row: string, column: string): Promise<void> {
@@ -500,6 +514,7 @@ export class PanelController<S> {
     const offered = intervals(reader, this.choices.intervalMs);
     const profiles = this.host.listChips?.();
     const heading = { ...parts.heading, ...(profiles && { profiles }) };
+    if (heading.primary && this.host.isWritingLikely?.() === false) heading.primary = { ...heading.primary, isPrimary: false };
     const { news } = this.serverEvents;
     if (news) heading.facts = [...heading.facts, new TableWriter(reader).fact(news, { tone: "info" })];
     return { title: this.host.title, ...parts, heading, intervals: offered, words, locale: reader.locale };

@@ -1,7 +1,8 @@
 import { commands, type Disposable, l10n, Uri, type WebviewPanel } from "vscode";
+import type { Address } from "../../../core/address";
 import { setUserZone } from "../../../core/input/shown-zones";
 import type { ToPage } from "../../../webview/panel/protocol/messages";
-import { listenToPage } from "../../command-kit/open-pages";
+import { listenToPage, notePageChange } from "../../command-kit/open-pages";
 import { SECTION } from "../../settings";
 import { WEBVIEW_OPTIONS, webviewHtml } from "../../webview-html";
 import { readMessage, readVisit } from "./messages";
@@ -12,6 +13,7 @@ import { startsWork } from "./starts-work";
 export interface TabContent {
   /** see `PanelKind.id` */
   readonly kind: string;
+  readonly address?: Address;
   readonly conversation: Pick<PanelController<unknown>, "receive" | "visible" | "dispose">;
   /** Called when the tab is closed, or gets other content. */
   onEnd(): void;
@@ -49,7 +51,11 @@ export class PanelTab implements Disposable {
     const { webview } = panel;
     webview.options = WEBVIEW_OPTIONS;
     this.subscriptions = [
-      listenToPage(panel, (message) => this.receive(message)),
+      listenToPage(
+        panel,
+        () => this.content?.address,
+        (message) => this.receive(message),
+      ),
       panel.onDidChangeViewState(() => this.viewChanged()),
       panel.onDidDispose(() => this.dispose()),
     ];
@@ -77,6 +83,7 @@ export class PanelTab implements Disposable {
       setTitle: (title) => visit === this.visit && this.setTitle(title),
     });
     this.content = content;
+    notePageChange();
     const icon = (theme: string) => Uri.joinPath(this.extension, "media/icons", `${content.kind}-${theme}.svg`);
     if (content.kind !== before) this.panel.iconPath = { light: icon("light"), dark: icon("dark") };
     this.setContexts();

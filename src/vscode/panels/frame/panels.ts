@@ -259,7 +259,7 @@ export class Panels<S> implements Disposable {
             this.context.report,
           )
         : controller;
-      return { kind: this.kind.id, controller, conversation, onEnd: () => this.open.delete(key) };
+      return { kind: this.kind.id, address: connection, controller, conversation, onEnd: () => this.open.delete(key) };
     });
     const panel = { address: connection, tab, conversation: controller };
     this.open.set(key, panel);
@@ -287,6 +287,10 @@ export class Panels<S> implements Disposable {
           this.kind.listProfiles
             ? [...new Set(this.kind.listProfiles())].map((id) => buildChip(services, id))
             : [buildSwitchChip(services, connection.profile)],
+        isWritingLikely() {
+          const profile = services.profiles.byId(connection.profile);
+          return !profile || (profile.access === "edit" && !profile.production);
+        },
         switchProfile: (choices) => this.switchProfile(connection, choices),
         intervalMs: this.intervalMs(),
         keptFields: new KeptFields(extension.workspaceState, `${this.kind.id} ${formatAddress(connection)}`),

@@ -263,8 +263,13 @@ export type FromPanel =
   | ({ readonly type: "edit" } & CellEdit)
   | { readonly type: "add"; readonly values: NewValues }
   | { readonly type: "cell"; readonly action: CellAction; readonly row: string; readonly column: string }
-  /** Runs one of `Frame.allActions` or `Frame.selection`. */
-  | { readonly type: "actionOnAll"; readonly action: string; readonly rows: readonly string[] }
+  /** Runs one of `Frame.allActions` or `Frame.selection`. The former gets all listed rows, and which are checked. */
+  | {
+      readonly type: "actionOnAll";
+      readonly action: string;
+      readonly rows: readonly string[];
+      readonly checked?: readonly string[];
+    }
   /** Runs one of `Content.menus` on the items of these rows. */
   | { readonly type: "itemAction"; readonly action: string; readonly rows: readonly string[] }
   /** Copies or exports the rows with these IDs, in the table's order. With `isWhole`, they are all that it lists. */

@@ -6,7 +6,7 @@ import { text } from "../../../../core/text";
 import { lag } from "../../../../features/features";
 import { chooseState, listQueues } from "../../../../features/jobs/job-list";
 import { countFailedJobs, jobFigures } from "../../../../features/lag/job-rows";
-import { pickConnection } from "../../../command-kit/command";
+import { chooseConnection } from "../../../command-kit/current-place";
 import { allowEditing } from "../../../edits/allow-editing";
 import { copy } from "../../../notifications";
 import { ContextFlag } from "../../../status-item";
@@ -72,7 +72,7 @@ export function activateJobs(context: ListContext): TroublePanel & { readonly sh
   }
 
   const pickAndShow = (state?: "failed") => async () => {
-    const connection = await pickConnection(
+    const connection = await chooseConnection(
       () => service.connections().filter((one) => service.has(connectionAddress(one), "jobs")),
       { title: l10n.t("Jobs"), none: l10n.t("No profile has a connection that can hold job queues yet.") },
     );

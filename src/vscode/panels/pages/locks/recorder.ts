@@ -1,4 +1,5 @@
 // Starts and stops lock recordings at the user's request, and says when one has ended by itself.
+
 import { type Disposable, l10n, window } from "vscode";
 import { connectionKey } from "../../../../connections/session-pool";
 import type { Address } from "../../../../core/address";
@@ -6,7 +7,8 @@ import { duration, joinWithComma, text } from "../../../../core/text";
 import { locks as feature } from "../../../../features/features";
 import { RECORDING_MS, type RecordingState } from "../../../../observer/monitors/lock-recordings";
 import type { LockService } from "../../../../observer/monitors/lock-service";
-import { type Command, pickConnection, pickOne } from "../../../command-kit/command";
+import { type Command, pickOne } from "../../../command-kit/command";
+import { chooseConnection } from "../../../command-kit/current-place";
 import { escapeMarkup } from "../../../escape-markup";
 import { localize } from "../../../localize";
 import { confirm, explain } from "../../../notifications";
@@ -69,7 +71,7 @@ export class Recorder implements Disposable {
     const list = () => this.service.connections().filter((connection) => connection.system === system);
     return {
       [start]: async () => {
-        const connection = await pickConnection(list, {
+        const connection = await chooseConnection(list, {
           title: l10n.t("Record Locks"),
           none: l10n.t("No profile has a Redis connection."),
         });

@@ -7,7 +7,8 @@ import { profilePlaces } from "../../../../observer/search/profile-places";
 import { offering } from "../../../../systems/index";
 import type { SearchChoices } from "../../../../webview/panel/protocol/search";
 import { EVERYTHING } from "../../../../webview/panel/search/choices";
-import { pickProfile, type Target } from "../../../command-kit/command";
+import type { Target } from "../../../command-kit/command";
+import { chooseProfile } from "../../../command-kit/current-place";
 import type { WantedText } from "../../../command-kit/find-everywhere";
 import { getSearchTextAtCursor } from "../../../command-kit/selection";
 import type { Services } from "../../../services";
@@ -24,7 +25,7 @@ export async function runFindEverywhere(
   const none = l10n.t("No profile has a connection that can be searched yet.");
   const searchable = () => offering(feature.id, services.observer.connections());
   const known = target?.type === "profile" ? target.profile.id : given?.profile;
-  const profile = known || (await pickProfile(searchable, { title, none }))?.profile;
+  const profile = known || (await chooseProfile(searchable, { title, none }))?.profile;
   if (profile === undefined) return;
   if (given?.text.trim() === "") throw new Failure({ code: "invalid", what: text("The cell has no text to find.") });
   const wanted = given?.text ?? (await askText(title));

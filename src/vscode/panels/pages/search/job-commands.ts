@@ -1,4 +1,4 @@
-// The commands that count, export and replay from the palette, where no panel says what is meant.
+// The commands that count, export and send again from the palette. They take the active page, or else ask.
 
 import { l10n, window } from "vscode";
 import type { Address } from "../../../../core/address";
@@ -14,13 +14,16 @@ import type { Bound } from "../../../../webview/panel/protocol/search";
 import { buildQuery, EVERYTHING } from "../../../../webview/panel/search/choices";
 import { askPlace } from "../../../command-kit/ask-place";
 import { type Command, pickOne } from "../../../command-kit/command";
+import { findCurrentPlace, runOnRows } from "../../../command-kit/current-place";
 import { askInConnection } from "../../../command-kit/go-to";
 import { REPLAYS, SEARCH_JOBS } from "../../../command-kit/search-jobs";
+import { carryView, findView } from "../../../data/carried-views";
 import { deliverRows } from "../../../deliver-rows";
 import { pickEditableConnection } from "../../../edits/allow-editing";
 import { escapeMarkup } from "../../../escape-markup";
 import { localize } from "../../../localize";
 import { confirm, explain, inform, withProgress } from "../../../notifications";
+import { toUri } from "../../../uris";
 import type { FeatureContext } from "../../frame/context";
 import type { Panels } from "../../frame/panels";
 import { sendAgain } from "./actions/send";
@@ -43,7 +46,12 @@ export function jobCommands(
     // Only in a log can a key occur twice. The rows of a file have only their columns.
     const usual = onlyDuplicates && !isLog(address) ? "value" : "key";
     const by = await askFields(title, findOffer(address)?.finds === "files" ? "" : usual);
-    if (by) panels.show(address, { ...FIRST_TAB, search: { ...EVERYTHING, count: { by, onlyDuplicates } } });
+    if (!by) return;
+    const counted = { by, onlyDuplicates };
+    const table = findView(toUri(address));
+    if (table) return carryView({ filter: table.filter, count: counted }, toUri(address));
+    const search = panels.chosenAt(address)?.search ?? EVERYTHING;
+    panels.show(address, { ...FIRST_TAB, search: { ...search, live: false, count: counted } });
   }
 
   /** Asks how much of a place is meant, and reads it. Undefined if there is nothing to continue with. */
@@ -70,6 +78,7 @@ export function jobCommands(
   }
 
   async function exportItems(): Promise<void> {
+    if (await runOnRows("export")) return;
     const title = text("Export");
     const address = await askPlace(observer, title, SEARCH_JOBS.export);
     const help = l10n.t("Narrow the list there, then export it from its “…” menu.");
@@ -87,11 +96,14 @@ export function jobCommands(
   }
 
   async function replay(own: System): Promise<void> {
-    const title = text("Replay Records");
+    if (await runOnRows("send", "sendAll")) return;
+    const title = text("Send Again");
     const list = () => observer.connections().filter(({ system }) => system === own.id);
     const none = l10n.t("No profile has a connection to {0} yet.", own.title);
-    const connection = await pickEditableConnection(profiles, list, { title: localize(title), none });
-    const address = connection && (await askInConnection(observer, connection, title));
+    const current = findCurrentPlace();
+    const known = current && isLog(current) && observer.connection(current)?.system === own.id ? current : undefined;
+    const connection = known ?? (await pickEditableConnection(profiles, list, { title: localize(title), none }));
+    const address = known ?? (connection && (await askInConnection(observer, connection, title)));
     const help = l10n.t("Narrow the list there, then choose “Send All Again…” from its “…” menu.");
     const range = address && (await askRange(title, isLog(address), help));
     if (!address || !range) return;

@@ -118,13 +118,20 @@ export function activateSearch(context: FeatureContext, lag: LagService, waits: 
   context.addCommands({ [feature.showProfile]: findEverywhere, ...jobCommands(context, panels) });
   /** The search of the active panel, with a name to suggest for it. */
   function active() {
-    const chosen = panels.active?.chosen;
-    if (chosen?.panel === undefined) return undefined;
-    const address = chosen.panel;
+    const { chosen, shownZone: timeZone, snapshot } = panels.active ?? {};
+    const address = chosen?.panel === undefined ? undefined : parseAddress(chosen.panel);
+    if (!chosen || !address) return undefined;
     const search = { ...(chosen.search ?? EVERYTHING), fields: getChosenFields(chosen) ?? [] };
-    const place = shownPath(parseAddress(address)?.path.filter(Boolean).slice(-1) ?? []);
+    const place = shownPath(address.path.filter(Boolean).slice(-1));
     const query = [search.text, search.key, ...search.conditions].filter(Boolean).join(", ");
-    return { address, search, name: [place, query].filter(Boolean).join(": ") || l10n.t("Search") };
+    const allowTrace = snapshot?.allowsTrace?.(address) === true;
+    return {
+      address,
+      search,
+      timeZone,
+      allowTrace,
+      name: [place, query].filter(Boolean).join(": ") || l10n.t("Search"),
+    };
   }
 
   function restore(address: Address, stored: unknown): void {
@@ -132,7 +139,7 @@ export function activateSearch(context: FeatureContext, lag: LagService, waits: 
     if (!search)
       throw new Failure({
         code: "invalid",
-        what: text("This search was saved by another version, and cannot be read."),
+        what: text("This search cannot be read. It is damaged, or was saved by a later version."),
       });
     show(address, findKind(address).needsRequest ? { ...search, live: false } : search);
   }

@@ -15,6 +15,7 @@ import { localize } from "../../../../localize";
 import { formatPlace } from "../../../../transfer/questions";
 import { canExport } from "../../../../transfer/transfer-rows";
 import { type TransferHost, Transfers } from "../../../../transfer/transfers";
+import type { ShownRows } from "../../../frame/kind";
 import { isTransient } from "../../../frame/place-offer";
 import type { PlacesSnapshot } from "../reading/snapshot";
 import { compileNameMatch } from "./match-actions";
@@ -42,18 +43,12 @@ function hasItems(observer: Observer, place: Address): boolean {
   return canExport(system?.id) && !system?.offers?.search?.hasEntries?.(place) && !isTransient(observer, place);
 }
 
-/** The IDs of the rows that the panel lists, and of the one whose details are open. */
-interface ShownRows {
-  readonly listed: readonly string[];
-  readonly open?: string;
-}
-
-/** Exports or copies the matches of one place: all, the listed ones, or some of them. */
+/** Exports or copies the matches of one place: the checked ones, or else all, the listed ones, or some of them. */
 export async function transferMatches(
   host: TransferHost,
   action: keyof typeof ACTIONS,
   snapshot: PlacesSnapshot,
-  { listed, open }: ShownRows,
+  { listed, open, checked }: ShownRows & { readonly listed: readonly string[] },
 ): Promise<void> {
   const { places, selectMatches } = snapshot;
   const { observer } = host.services;
@@ -72,7 +67,8 @@ export async function transferMatches(
   // A copy writes, so it first offers the keys that an edit would take.
   const keys = action === "copyTo" ? compileNameMatch(snapshot) : undefined;
   const byName = keys && all.search && { ...all, search: { ...all.search, keys } };
-  const selection = await askMatches(title, { all, byName }, chosenBy(listed, place.hits, hitId), open);
+  const hits = chosenBy(checked ?? listed, place.hits, hitId);
+  const selection = checked ? selectHits(all, hits) : await askMatches(title, { all, byName }, hits, open);
   if (selection) await new Transfers(host, observer.connection(place.address)?.system ?? "")[action](selection);
 }
 
@@ -101,8 +97,11 @@ async function askMatches(
   if (chosen === named) return byName;
   if (chosen === everything) return all;
   const hits = chosen && (chosen === some ? await pickHits(title, listed, open) : listed);
-  return hits?.length ? { ...all, search: undefined, hits: toPages(hits) } : undefined;
+  return hits && selectHits(all, hits);
 }
+
+const selectHits = (all: Selection, hits: readonly SearchHit[]): Selection | undefined =>
+  hits.length ? { ...all, search: undefined, hits: toPages(hits) } : undefined;
 
 async function pickHits(title: string, hits: readonly SearchHit[], open?: string): Promise<SearchHit[] | undefined> {
   const items = hits.map((hit) => ({

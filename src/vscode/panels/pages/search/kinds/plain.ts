@@ -72,9 +72,9 @@ export function createPlainKind({ context, formatPath, askScope, followHint }: K
     async wrapItemEdit(run, _rows, { reading, searchAgain }) {
       if ((await run()) && !reading?.followsEdits) searchAgain?.();
     },
-    actOnAll: (action, listed, snapshot, open) =>
+    actOnAll: (action, listed, snapshot, shown) =>
       isTransfer(action)
-        ? transferMatches(context, action, snapshot, { listed, open })
+        ? transferMatches(context, action, snapshot, { listed, ...shown })
         : actOnMatches(context, action, listed, snapshot),
   };
 }

@@ -89,10 +89,10 @@ export const tableAt: KindAt = (address, plain, { sessions, context }) => {
         ? { ...exportedFields(chosenBy(ids, snapshot.hits, hitId)), coverage: exportCoverage(snapshot) }
         : plain.exported(snapshot, ids),
 
-    actOnAll: async (action, rows, snapshot, open) =>
+    actOnAll: async (action, rows, snapshot, shown) =>
       action === EXPORT_ALL
         ? saveAllRows(context.services.observer, snapshot)
-        : plain.actOnAll?.(action, rows, snapshot, open),
+        : plain.actOnAll?.(action, rows, snapshot, shown),
   };
 };
 

@@ -157,6 +157,7 @@ export class QueryRun {
       wanted: query,
       places,
       hidden: matcher.hidden(),
+      allowsTrace: (place) => this.mayLeaveTrace(place),
       ...(matcher instanceof PanelSink
         ? { count: this.count?.snapshot(places, isBusy && !paused) }
         : {

@@ -51,6 +51,8 @@ export interface PlacesSnapshot {
   readonly count?: CountSnapshot;
   /** All matches in one of the places, also those that are not loaded. */
   readonly selectMatches?: (place: Address) => Selection;
+  /** Whether reading a place may leave a trace: the user has allowed it, or it is harmless. */
+  readonly allowsTrace?: (place: Address) => boolean;
   /** See `MatchTest`. */
   readonly readsValues?: boolean;
   /** Repeats the panel's current search, unless the panel was closed. */

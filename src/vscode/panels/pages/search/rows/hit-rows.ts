@@ -138,7 +138,7 @@ export function searchFrame(
         isDefault: true,
       },
       { id: "compare", label: write.say(text("Compare with…")), icon: "arrow-swap", isRare: true },
-      ...(mayEdit ? [send, { id: "editAndResend", label: write.say(text("Edit and Resend…")), icon: "edit" }] : []),
+      ...(mayEdit ? [send, { id: "editAndResend", label: write.say(text("Edit and Send Again…")), icon: "edit" }] : []),
       { id: PUBLISH.id, label: write.say(PUBLISH.title), icon: "broadcast" },
       { id: "hide", label: write.say(text("Hide Similar…")), icon: "eye-closed", isRare: true },
       { id: "copyAddress", label: write.say(text("Copy Address")), icon: "link" },

@@ -1,0 +1,68 @@
+// What a text that is typed into “Go to…” may name in the connections of a profile.
+import { type Address, connectionAddress } from "../../core/address";
+import type { Connection, GoTo } from "../../core/contract/system";
+import type { Text } from "../../core/text";
+import type { Observer } from "../observer";
+
+export interface FoundPlace {
+  readonly address: Address;
+  readonly label: string;
+  /** A word such as "topic" or "key". */
+  readonly role?: Text;
+}
+
+/** Whether a name has all words of a text, in any case. */
+export function hasWords(name: string, typed: string): boolean {
+  const lower = name.toLowerCase();
+  return typed
+    .toLowerCase()
+    .split(/\s+/)
+    .every((word) => lower.includes(word));
+}
+
+/** The names that earlier calls have returned. It asks no server. */
+export const recallPlaces = (observer: Observer, connection: Connection, typed: string): readonly FoundPlace[] =>
+  observer.knownNames
+    .list(connection, Date.now())
+    .flatMap(({ address, text: label, role }) => (hasWords(label, typed) ? { address, label, role } : []));
+
+/** Asks a server for the item that a text names, and for others that it suggests. Each result is passed on as it comes. */
+export async function askForPlaces(
+  observer: Observer,
+  connection: Connection,
+  { ways, typed }: { readonly ways: readonly GoTo[]; readonly typed: string },
+  take: (places: readonly FoundPlace[]) => void,
+  signal: AbortSignal,
+): Promise<void> {
+  const top = connectionAddress(connection);
+  const describe = (address: Address, label: string): FoundPlace => ({
+    address,
+    label,
+    role: observer.codeNames(connection)?.read(address)?.role,
+  });
+  // Two ways may read a text alike, as those to a topic and to a record do.
+  const distinct = ways.filter((way, at) => ways.findIndex(({ parse }) => parse === way.parse) === at);
+  const findExact = async ({ parse }: GoTo) => {
+    const address = parse(typed, top, connection.values);
+    if ("path" in address && address.path.length > 0 && (await observer.find(address, signal)))
+      take([describe(address, typed)]);
+  };
+  const suggest = async ({ id, parse }: GoTo) => {
+    // For a text that is no path, a file system suggests its top directories.
+    const isValid = "path" in parse(typed, top, connection.values);
+    const all = await observer.suggest(top, id, typed, signal);
+    take(all.flatMap(({ address, label }) => (isValid || hasWords(label, typed) ? describe(address, label) : [])));
+  };
+  const outcomes = await Promise.allSettled([...distinct.map(findExact), ...distinct.map(suggest)]);
+  const failed = outcomes.find((outcome) => outcome.status === "rejected");
+  if (failed) throw failed.reason;
+}
+
+/** The whole name first, then those that begin with the text, and among them the shorter ones. */
+export function orderPlaces<T extends Pick<FoundPlace, "label">>(places: readonly T[], typed: string): readonly T[] {
+  const lower = typed.toLowerCase();
+  const rank = ({ label }: T) => (label === typed ? 0 : label.toLowerCase().startsWith(lower) ? 1 : 2);
+  return typed
+    ? places.toSorted((one, other) => rank(one) - rank(other) || one.label.length - other.label.length)
+    : places;
+}

@@ -1,0 +1,64 @@
+// What a command from the palette starts from: the active page or document, or a row that was selected after it.
+import { type Disposable, window } from "vscode";
+import { type Address, addressFromUriParts, connectionAddress, root } from "../../core/address";
+import type { Connection } from "../../core/contract/system";
+import { addressOfRow } from "../tree/rows";
+import type { Sidebar } from "../tree/sidebar";
+import { sourceUri } from "../uris";
+import { type ConnectionQuestion, type List, pickConnection, pickProfile } from "./command";
+import { findActivePage } from "./open-pages";
+
+let tree: Pick<Sidebar, "selected" | "lastUse" | "view"> | undefined;
+/** When another tab became active, by `performance.now()`. */
+let switchedAt = 0;
+
+export function trackCurrentPlace(sidebar: NonNullable<typeof tree>): Disposable {
+  tree = sidebar;
+  let active = window.tabGroups.activeTabGroup.activeTab;
+  return window.tabGroups.onDidChangeTabs(() => {
+    const before = active;
+    active = window.tabGroups.activeTabGroup.activeTab;
+    if (active !== before) switchedAt = performance.now();
+  });
+}
+
+/** The address that the active tab shows. That of a whole profile's page has no connection. */
+export function findShownPlace(): Address | undefined {
+  const document = window.activeTextEditor && sourceUri(window.activeTextEditor.document.uri);
+  const address = findActivePage()?.getAddress() ?? (document && addressFromUriParts(document));
+  return address?.profile ? { ...address, part: undefined } : undefined;
+}
+
+/** Whether the user has turned to the tree since they used the active tab. */
+export const isInTree = (): boolean =>
+  tree?.view.visible === true && (tree.lastUse?.at ?? 0) > Math.max(switchedAt, findActivePage()?.focusedAt ?? 0);
+
+/** Lets the active page act on its checked rows or its matches, unless the user is in the tree. Returns whether it has. */
+export const runOnRows = async (...ids: readonly string[]): Promise<boolean> =>
+  !isInTree() && (await findActivePage()?.run("rowsAction", ids.join(" "))) === true;
+
+export function findCurrentPlace(): Address | undefined {
+  const [row] = isInTree() ? (tree?.selected ?? []) : [];
+  return row ? addressOfRow(row) : findShownPlace();
+}
+
+/** The current connection if it is one of these, or else the only one of them in the current profile. */
+export function findCurrentConnection(connections: readonly Connection[]): Address | undefined {
+  const current = findCurrentPlace();
+  const inProfile = connections.filter(({ profile }) => profile.id === current?.profile);
+  const [own = inProfile.length === 1 ? inProfile[0] : undefined] = inProfile.filter(
+    ({ name }) => name === current?.connection,
+  );
+  return own && connectionAddress(own);
+}
+
+/** Asks only if the current place does not tell. */
+export const chooseConnection = async (list: List<Connection>, question: ConnectionQuestion) =>
+  findCurrentConnection(list()) ?? pickConnection(list, question);
+
+export async function chooseProfile(list: List<Connection>, question: ConnectionQuestion) {
+  const id = findCurrentPlace()?.profile;
+  return id !== undefined && list().some(({ profile }) => profile.id === id)
+    ? root(id, "")
+    : pickProfile(list, question);
+}
