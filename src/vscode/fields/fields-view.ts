@@ -10,10 +10,7 @@ import type { ExportedRows } from "../../observer/exports/exported-rows";
 import type { FieldsView } from "../../webview/shared/fields";
 import { FieldRowWriter } from "./field-rows";
 
-/**
- * The time of reading after which the tab offers the rest.
- * @limit Views | Reading of the Fields tab before it pauses | {duration}
- */
+/** The time of reading after which the tab offers the rest. */
 export const MAX_UNASKED_MS = 10 * SECOND_MS;
 
 /** The fields as far as they were read. */
