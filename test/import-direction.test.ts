@@ -58,6 +58,7 @@ const ORDERS: Record<string, FolderOrder> = {
     levels: [
       [
         "count",
+        "fields",
         "escape-markup.ts",
         "theme-color.ts",
         "file-locations.ts",

@@ -68,10 +68,9 @@ describe("data files as tables", () => {
   it("opens a folder of the Explorer as the current snapshot of its table", async () => {
     await workbench.page.getByRole("treeitem", { name: "iceberg-deletes" }).click({ button: "right" });
     await chooseFromMenu(workbench.page, "Open as Table");
-    await cell("Oslo").waitFor();
-    await frame()
-      .getByText(/Iceberg delete files/)
-      .waitFor();
+    // Its delete file removes the first of two trips, which is in Oslo.
+    await cell("上海").waitFor();
+    assert.deepEqual(await numbers(), [1]);
   });
 
   it("opens a text file from the Explorer, and takes other options than the detected ones", async () => {
