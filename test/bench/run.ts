@@ -25,6 +25,7 @@ const BENCHMARKS: Readonly<Record<string, () => Promise<Benchmark>>> = {
   decode: () => import("./decode"),
   search: () => import("./search"),
   count: () => import("./count"),
+  fields: () => import("./fields/fields"),
   masking: () => import("./masking"),
   tunnel: () => import("./tunnel"),
   neighbours: () => import("./neighbours"),

@@ -14,6 +14,7 @@ describe("npm run bench", function () {
     "redis",
     "hdfs",
     "count",
+    "fields:parquet,csv,memory",
     "masking:records.count,hash.text",
     "kafka",
     "lag",

@@ -2,7 +2,7 @@
 
 import { getOrCreate, largestGroup } from "../../core/collections/group-by";
 import { type Text, text, verbatim } from "../../core/text";
-import { describeContrast, type FieldType, TYPE_TITLES } from "./field-types";
+import { CELL_TITLES, type CellType, describeContrast } from "./cell-types";
 import type { Field } from "./fields";
 import { findPlaceholder } from "./placeholders";
 
@@ -48,7 +48,7 @@ export function findOutliers(all: readonly Sample[]): Outlier[] {
   const usual = largestGroup(ofForm, getForm);
   const [model] = usual;
   if (!model) return [];
-  const contrast = (odd: Text) => describeContrast(odd, TYPE_TITLES[getForm(model)], usual.length);
+  const contrast = (odd: Text) => describeContrast(odd, CELL_TITLES[getForm(model)], usual.length);
   const tombstones = all.filter(({ isTombstone }) => isTombstone).map(({ name }) => ({ name }));
   const describeType = ([odd]: readonly Sample[]) =>
     text(
@@ -69,7 +69,7 @@ export function findOutliers(all: readonly Sample[]): Outlier[] {
       toOutlier(
         "",
         same.map((one) => ({ name: one.name, value: getPlainValue(one) })),
-        contrast(same.every((one) => getPlainValue(one) === '"null"') ? NULL_AS_TEXT : TYPE_TITLES[form]),
+        contrast(same.every((one) => getPlainValue(one) === '"null"') ? NULL_AS_TEXT : CELL_TITLES[form]),
       ),
     ),
     ...compareFields(ofForm),
@@ -90,7 +90,7 @@ function setApart(
 const getPlainValue = ({ fields }: Sample): string | undefined => fields.find(([path]) => !path)?.[1];
 
 /** The type of a whole value. */
-function getForm(sample: Sample): FieldType {
+function getForm(sample: Sample): CellType {
   const value = getPlainValue(sample);
   return value === undefined ? "object" : value === "{}" ? "empty" : getType(value);
 }
@@ -112,7 +112,7 @@ function compareFields(samples: readonly Sample[]): Outlier[] {
       : [];
     const [low, high] = findDistantNumbers(entries);
     return [
-      ...toOutlier(path, missing, describeContrast(TYPE_TITLES.absent, text("present"), present.size)),
+      ...toOutlier(path, missing, describeContrast(CELL_TITLES.absent, text("present"), present.size)),
       ...findRareTypes(path, entries),
       ...toOutlier(path, findRareNegatives(entries), text("negative, unlike most others")),
       ...toOutlier(path, low, text("far smaller than most others")),
@@ -122,14 +122,14 @@ function compareFields(samples: readonly Sample[]): Outlier[] {
 }
 
 /** @param value as `formatValue` writes it */
-function getType(value = ""): FieldType {
+function getType(value = ""): CellType {
   if (value === "null") return "null";
   if (value === '""') return "empty";
   if (findPlaceholder(value)?.token === value) return "placeholder";
   if (value === "true" || value === "false") return "boolean";
   if (/^\[.*[\]…]/.test(value) && !/^\[[A-Z]/.test(value)) return "list";
   if (value === "{}") return "object";
-  return Number.isNaN(Number(value)) ? "text" : "number";
+  return Number.isNaN(Number(value)) ? "string" : "number";
 }
 
 function findRareTypes(path: string, entries: readonly Entry[]): Outlier[] {
@@ -140,7 +140,7 @@ function findRareTypes(path: string, entries: readonly Entry[]): Outlier[] {
     .flatMap(([type, same]) =>
       type === usual
         ? []
-        : toOutlier(path, same, describeContrast(TYPE_TITLES[type], TYPE_TITLES[usual], majority.length)),
+        : toOutlier(path, same, describeContrast(CELL_TITLES[type], CELL_TITLES[usual], majority.length)),
     );
 }
 

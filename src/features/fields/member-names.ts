@@ -2,9 +2,10 @@
 import { isIdentifier } from "../../core/names/name-patterns";
 import type { Decoded } from "../../core/values/decoded";
 
+/** A longer name is data. */
+export const MAX_NAME_LENGTH = 100;
+
 const LIMITS = {
-  /** A longer name is data. */
-  nameLength: 100,
   /** So many names that are UUIDs, hashes or e-mail addresses are data. */
   opaqueNames: 2,
   /** So many names with digits are data if each is in less than half of the objects, unlike `p50` and `p99`. */
@@ -21,9 +22,9 @@ const OPAQUE = /^[\da-f]{16,}$|[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|@[^@.]*\
 const FIELD_NUMBER = /^[1-9]\d?$/;
 
 /** Whether a name may be data. */
-export const isDataName = (name: Decoded): boolean =>
+const isDataName = (name: Decoded): boolean =>
   typeof name !== "string" ||
-  name.length > LIMITS.nameLength ||
+  name.length > MAX_NAME_LENGTH ||
   (/[\d@/]/.test(name) && (name.includes("/") || isIdentifier(name)));
 
 /** Whether the keys of one map are data, if nothing is known about the other maps of its field. */
@@ -51,7 +52,7 @@ export class MemberNames {
   constructor(private readonly isTop: boolean) {}
 
   isCollapsed(name: Decoded): boolean {
-    if (typeof name !== "string" || name === "*" || name.length > LIMITS.nameLength) return true;
+    if (typeof name !== "string" || name === "*" || name.length > MAX_NAME_LENGTH) return true;
     return this.collapse === "all" || (this.collapse === "ids" && isDataName(name));
   }
 

@@ -1,5 +1,5 @@
 // The one walk through a decoded value, and the type of what it meets. Fields, Changes and the columns of pages use it.
-import { Decimal, type Decoded, Tagged } from "../../core/values/decoded";
+import { Decimal, type Decoded, hasOnlyNames, Tagged } from "../../core/values/decoded";
 import type { FieldType } from "../../core/values/field-types";
 import { readPhpList } from "../search/members";
 import { openWrapper, readPickledState } from "../search/wrappers";
@@ -76,7 +76,7 @@ export function walkValue<Position>(stored: Decoded, at: Position, visitor: Valu
   const value = visitor.open && typeof stored === "object" ? visitor.open(stored, at) : stored;
   const type = findType(value);
   if (!visitor.visit(at, type, value, depth)) return;
-  if (type === "object") walkMembers(value as ReadonlyMap<Decoded, Decoded>, at, visitor, depth);
+  if (value instanceof Map) walkMembers(value, at, visitor, depth);
   else if (type === "list") {
     const list = value as readonly Decoded[];
     for (let index = 0; index < list.length; index++) {
@@ -97,4 +97,26 @@ export function walkMembers<Position>(
     const inner = visitor.enterMember(at, name, depth);
     if (inner !== undefined) walkValue(member, inner, visitor, depth + 1);
   }
+}
+
+/**
+ * Passes on the values that are cells if a value is laid out in columns: all but objects with named members.
+ * @param maxNames Objects that are nested deeper stay one cell.
+ * @param take It returns false to end the walk.
+ */
+export function walkCells(
+  value: Decoded,
+  maxNames: number,
+  take: (names: readonly string[], cell: Decoded) => boolean,
+): void {
+  let wantsMore = true;
+  walkValue<readonly string[]>(value, [], {
+    visit(names, _type, inner) {
+      if (inner instanceof Map && inner.size > 0 && hasOnlyNames(inner) && names.length < maxNames) return true;
+      wantsMore = take(names, inner);
+      return false;
+    },
+    enterMember: (names, name) => (wantsMore ? [...names, `${name}`] : undefined),
+    enterItem: () => undefined,
+  });
 }

@@ -1,7 +1,8 @@
 // Documents and rows as people read them: without the wrappers of Extended JSON, and with a column for each field.
 import type { SearchedItem } from "../../core/contract/search";
-import { Decimal, type Decoded, hasOnlyNames, Tagged } from "../../core/values/decoded";
+import { Decimal, type Decoded, Tagged } from "../../core/values/decoded";
 import { decodedJson, decodedLine } from "../../core/values/decoded-json";
+import { walkCells } from "../fields/walk";
 import { formatRegex } from "./forms/printed-value";
 import { unwrap } from "./unwrap";
 
@@ -95,16 +96,14 @@ export type FlatField = string | number | bigint | boolean | Decimal | null;
 /** The fields of a value by their paths. A list is JSON, and a name with a dot is quoted, so that no field hides another. */
 export function flattenFields(value: Decoded): ReadonlyMap<string, FlatField> {
   const fields = new Map<string, FlatField>();
-  const add = (inner: Decoded, path: readonly string[]): void => {
-    if (inner instanceof Map && inner.size > 0 && hasOnlyNames(inner) && path.length < MAX_DEPTH) {
-      for (const [name, member] of inner) add(member, [...path, /^$|[."]/.test(name) ? JSON.stringify(name) : name]);
-      return;
-    }
+  const take = (names: readonly string[], inner: Decoded) => {
+    const path = names.map((name) => (/^$|[."]/.test(name) ? JSON.stringify(name) : name)).join(".");
     const isScalar = typeof inner !== "object" || inner === null || inner instanceof Decimal;
-    fields.set(path.join(".") || "value", isScalar ? inner : formatWhole(inner));
+    fields.set(path || "value", isScalar ? inner : formatWhole(inner));
+    return true;
   };
   // A projection leaves a document empty if it has none of the fields.
-  if (!(value instanceof Map) || value.size > 0) add(toReadableValue(value), []);
+  if (!(value instanceof Map) || value.size > 0) walkCells(toReadableValue(value), MAX_DEPTH, take);
   return fields;
 }
 

@@ -55,7 +55,7 @@ export async function run(options: BenchOptions): Promise<object> {
 }
 
 /** Installs a package that only this benchmark needs, once, and returns the folder from which it resolves. */
-async function installPackage(name: string, version: string): Promise<string> {
+export async function installPackage(name: string, version: string): Promise<string> {
   const folder = join(LOCAL, `npm-${name}-${version}`);
   // npm writes this file last.
   if (existsSync(join(folder, "node_modules/.package-lock.json"))) return folder;

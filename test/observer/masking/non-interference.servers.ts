@@ -173,6 +173,22 @@ describe("masking for agents", () => {
     }
   });
 
+  it("gives the same fields", async () => {
+    for (const path of [...PLACES, ...["hash", "list", "stream", "password"].map(redisAt)]) {
+      for (const options of [{}, { expression: "status = paid" }, { expression: "customer.* = 4111" }]) {
+        const [one, other] = await runTwins("fields", path, options);
+        assert.equal(one, other, `${path} ${JSON.stringify(options)}`);
+      }
+    }
+    const { fields } = await run("fields", "hdfs/masking-twin1/orders.jsonl");
+    const describe = (path: string) => {
+      const { types = [], distinct, min, top } = fields.find((field) => field.path === path) ?? {};
+      return [types.map(({ type, count }) => `${count} ${type}`).join(), distinct, min, top?.length];
+    };
+    assert.deepEqual(describe("card"), ["3 masked", undefined, undefined, 0]);
+    assert.deepEqual(describe("status"), ["3 string", 2, "open", 2]);
+  });
+
   it("still finds and counts the other fields, and never a masked value", async () => {
     for (const place of PLACES) {
       const path = place.replace("TWIN", "twin1");

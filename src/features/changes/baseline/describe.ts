@@ -3,7 +3,7 @@
 import { clip } from "../../../core/bytes";
 import { count, duration, type Text, text, verbatim } from "../../../core/text";
 import { abbreviateNames } from "../../../core/wording/abbreviate-names";
-import { DECIMAL_TITLE, TYPE_TITLES } from "../field-types";
+import { CELL_TITLES, DECIMAL_TITLE } from "../cell-types";
 import { allowsValueType } from "./compare-fields";
 import type { Difference, PatternDifferences } from "./compare-run";
 import { formatCount, formatField, formatTtl, formatTypes } from "./notation";
@@ -122,22 +122,22 @@ const VALUE_TITLES: Readonly<Record<ValueType, Text>> = {
   "positive number": text("a positive number"),
   zero: text("zero"),
   "negative number": text("a negative number"),
-  number: TYPE_TITLES.number,
+  number: CELL_TITLES.number,
   "positive decimal": text("a positive decimal"),
   "negative decimal": text("a negative decimal"),
   decimal: DECIMAL_TITLE,
-  text: TYPE_TITLES.text,
-  "empty text": TYPE_TITLES.empty,
-  "ISO date": TYPE_TITLES.dateText,
-  placeholder: TYPE_TITLES.placeholder,
-  boolean: TYPE_TITLES.boolean,
-  binary: TYPE_TITLES.other,
-  "BSON date": TYPE_TITLES.date,
-  ObjectId: TYPE_TITLES.objectId,
-  UUID: TYPE_TITLES.uuid,
+  text: CELL_TITLES.string,
+  "empty text": CELL_TITLES.empty,
+  "ISO date": CELL_TITLES.dateText,
+  placeholder: CELL_TITLES.placeholder,
+  boolean: CELL_TITLES.boolean,
+  binary: CELL_TITLES.binary,
+  "BSON date": CELL_TITLES.date,
+  ObjectId: CELL_TITLES.objectId,
+  UUID: CELL_TITLES.uuid,
   "empty list": text("an empty list"),
   "empty object": text("an empty object"),
-  null: TYPE_TITLES.null,
+  null: CELL_TITLES.null,
   any: verbatim("any"),
 };
 

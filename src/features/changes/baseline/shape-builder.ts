@@ -1,9 +1,9 @@
 import { getOrCreate } from "../../../core/collections/group-by";
 import { toWildcard } from "../../../core/names/name-patterns";
+import type { CellType } from "../cell-types";
 import type { Change } from "../change";
 import type { ScanTimes } from "../compare";
 import type { Consumption } from "../consumption";
-import type { FieldType } from "../field-types";
 import { countMessages } from "../queue-counters";
 import { type Cell, CLASS, type FlatValue, TIMESTAMP } from "../rules/wrong-values/flat-value";
 import { type FormerNames, hideSecrets } from "./hidden-names";
@@ -29,17 +29,17 @@ const CONSUMERS = "(consumers)";
 /** More fields than this are data that was not recognized. */
 const MAX_FIELDS = 300;
 
-const TYPES: Readonly<Record<Exclude<FieldType, "number" | "absent">, ValueType>> = {
+const TYPES: Readonly<Record<Exclude<CellType, "number" | "absent">, ValueType>> = {
   null: "null",
   empty: "empty text",
   placeholder: "placeholder",
   boolean: "boolean",
-  text: "text",
+  string: "text",
   dateText: "ISO date",
   date: "BSON date",
   objectId: "ObjectId",
   uuid: "UUID",
-  other: "binary",
+  binary: "binary",
   list: "empty list",
   object: "empty object",
 };

@@ -53,6 +53,6 @@ function flatten(change: Change, { value, record }: ChangeValue): FlatValue {
   else if (change.after?.type !== "hash" || !(value instanceof Map)) flat.add(untype(value));
   else flat.add(new Map([...value].map(([name, inner]) => [name, untype(inner)])));
   if (record && record.key !== null) flat.add(record.key, KEY);
-  for (const [name] of record?.headers ?? []) flat.put(HEADER + formatValue(name), undefined, "text");
+  for (const [name] of record?.headers ?? []) flat.put(HEADER + formatValue(name), undefined, "string");
   return flat;
 }

@@ -2,9 +2,10 @@
 import { clip, shown } from "../../../core/bytes";
 import { countBy, getOrCreate } from "../../../core/collections/group-by";
 import { same } from "../../../core/collections/same";
-import { Decimal, type Decoded, hasOnlyNames } from "../../../core/values/decoded";
+import { Decimal, type Decoded } from "../../../core/values/decoded";
 import { decodedLine } from "../../../core/values/decoded-json";
 import { withIsoDates } from "../../../core/values/extended-dates";
+import { walkCells } from "../../../features/fields/walk";
 import { type Cell, type Column, FIELD, type Fields } from "../../../webview/panel/protocol/table";
 
 /** Characters of a value in a cell. */
@@ -31,15 +32,11 @@ export type RowFields = ReadonlyMap<string, FieldValue>;
 /** Empty unless the value is an object. @param prefix begins each name: `value.` */
 export function listFields(value: Decoded | undefined, prefix = ""): RowFields {
   const fields = new Map<string, FieldValue>();
-  const add = (inner: Decoded, path: readonly string[]): void => {
-    if (inner instanceof Map && inner.size > 0 && hasOnlyNames(inner) && path.length < MAX_DEPTH) {
-      for (const [name, member] of inner) {
-        if (fields.size >= MAX_OFFERED) return;
-        add(member, [...path, name]);
-      }
-    } else if (path.length > 0) getOrCreate(fields, prefix + path.join("."), () => ({ path, value: inner }));
+  const take = (path: readonly string[], inner: Decoded) => {
+    if (path.length > 0) getOrCreate(fields, prefix + path.join("."), () => ({ path, value: inner }));
+    return fields.size < MAX_OFFERED;
   };
-  if (value !== undefined) add(value, []);
+  if (value !== undefined) walkCells(value, MAX_DEPTH, take);
   return fields;
 }
 

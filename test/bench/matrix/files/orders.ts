@@ -21,8 +21,8 @@ export type Query = "text" | "number" | "condition" | "count" | "duplicates" | "
 /** The command line cannot sort, so the table editor's code does. */
 export type Operation = Query | "sort" | "page";
 
-const DUCKDB = { folder: "python-duckdb-2.0.0", packages: ["duckdb==2.0.0"] };
-const ALL_PEERS = {
+export const DUCKDB = { folder: "python-duckdb-2.0.0", packages: ["duckdb==2.0.0"] };
+export const ALL_PEERS = {
   folder: "python-matrix-1",
   packages: [
     ...DUCKDB.packages,

@@ -9,6 +9,7 @@ import { isBookkeepingValue } from "../../../../core/frameworks/bookkeeping";
 import { isConnectRecord } from "../../../../core/frameworks/kafka-connect";
 import { count, type Text, text } from "../../../../core/text";
 import type { Decoded } from "../../../../core/values/decoded";
+import { hasDataKeys } from "../../../fields/member-names";
 import { type Change, MAX_CHANGES, type Side } from "../../change";
 import type { ValueFormats } from "../../formats";
 import type { ChangesHost } from "../../host";
@@ -18,7 +19,6 @@ import {
   FIELD_NAME,
   FlatValue,
   HEADER,
-  hasDataKeys,
   KEY,
   SCORE,
   TIMESTAMP,
@@ -347,7 +347,12 @@ export class ValueReader {
     // Headers may name the type of an event.
     for (const header of source.headers?.slice(0, MAX_HEADERS) ?? [])
       if (header.value)
-        value.put(HEADER + shown(header.key.subarray(0, 100)), undefined, "text", shown(header.value.subarray(0, 100)));
+        value.put(
+          HEADER + shown(header.key.subarray(0, 100)),
+          undefined,
+          "string",
+          shown(header.value.subarray(0, 100)),
+        );
     if (record?.timestamp !== undefined) value.put(TIMESTAMP, undefined, "date", record.timestamp);
     return value;
   }
@@ -388,7 +393,7 @@ export class ValueReader {
     if (problems.length || chosen === "guess" || format.includes("protobuf-fields")) return bytes;
     if (schema && owner) {
       owner.hasSchema = true;
-      owner.put(CLASS, undefined, "text", schema.name);
+      owner.put(CLASS, undefined, "string", schema.name);
     }
     return format.at(-1) === "text" && typeof value === "string" ? new UntypedText(value) : value;
   }

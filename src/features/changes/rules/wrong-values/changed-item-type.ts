@@ -1,6 +1,6 @@
 import { text, verbatim } from "../../../../core/text";
+import { describeContrast } from "../../cell-types";
 import type { Change, MarkedItem } from "../../change";
-import { describeContrast } from "../../field-types";
 import { isKey } from "../../names";
 import { MIN_NAMED_SIBLINGS } from "../named-siblings";
 import type { Fault } from "./siblings";

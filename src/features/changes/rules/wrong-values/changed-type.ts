@@ -1,6 +1,6 @@
 import { largestGroup } from "../../../../core/collections/group-by";
 import { text } from "../../../../core/text";
-import { DECIMAL_TITLE, describeContrast, type FieldType, TYPE_TITLES } from "../../field-types";
+import { CELL_TITLES, type CellType, DECIMAL_TITLE, describeContrast } from "../../cell-types";
 import { isNearlyAll, MIN_SIBLINGS } from "../evidence";
 import { type Cell, KEY } from "./flat-value";
 import { dropOtherKinds, isNewHabit, isOtherSchema } from "./kinds";
@@ -8,10 +8,10 @@ import { type Fault, listChanges, listOwners, type Siblings, type Sides, toWords
 import { isTime } from "./times";
 
 /** These say nothing about the type that a field should have. */
-const VAGUE: ReadonlySet<FieldType> = new Set(["null", "empty", "placeholder", "other"]);
+const VAGUE: ReadonlySet<CellType> = new Set(["null", "empty", "placeholder", "binary"]);
 
 /** How a value of each type looks as text. A sum of texts has several points: `012.53.2`. */
-const AS_TEXT: Partial<Record<FieldType, RegExp>> = {
+const AS_TEXT: Partial<Record<CellType, RegExp>> = {
   number: /^-?\d[\d.,]*$/,
   boolean: /^(?:true|false)$/i,
   date: /\d\d:\d\d|^\d+[/.]\d+[/.]\d+$/,
@@ -75,12 +75,12 @@ function* judgeTypes(
       ? undefined
       : buildFault(path, odd, usual);
   }
-  const isText = ({ type, isUntyped }: Cell) => isUntyped || type === "text" || type === "dateText";
+  const isText = ({ type, isUntyped }: Cell) => isUntyped || type === "string" || type === "dateText";
   // Any text may happen to look like a number or a date, and IDs and codes may consist of digits.
   const areTexts = isText(odd[0]) && isText(usual[0]);
   if (
     areTexts &&
-    (path === KEY || usual[0].type === "text" || (usual[0].type === "number" && !odd.every(isFormattedNumber)))
+    (path === KEY || usual[0].type === "string" || (usual[0].type === "number" && !odd.every(isFormattedNumber)))
   )
     return undefined;
   const isEvident = isSettled
@@ -128,12 +128,12 @@ function* judgeDecimals(path: string, { written, older }: Sides<Cell>): Generato
 }
 
 const isFormattedNumber = ({ type, content }: Cell): boolean =>
-  type !== "text" || /^\p{Sc}|\p{Sc}$|^-?\d+,\d[\d.]*$|^[\d.]+ [A-Z]{3}$|^\d+\.\d{2,}\.\d/u.test(`${content}`);
+  type !== "string" || /^\p{Sc}|\p{Sc}$|^-?\d+,\d[\d.]*$|^[\d.]+ [A-Z]{3}$|^\d+\.\d{2,}\.\d/u.test(`${content}`);
 
 /** Whether texts hold what the other cells have as a type of its own. */
 function isSpelledOut(texts: readonly Cell[], [typed]: readonly Cell[]): boolean {
   const pattern = typed && !(typed.isUntyped && typed.type === "number") ? AS_TEXT[typed.type] : undefined;
-  return !!pattern && texts.every(({ type, content }) => type === "text" && pattern.test(`${content}`));
+  return !!pattern && texts.every(({ type, content }) => type === "string" && pattern.test(`${content}`));
 }
 
 /** JSON has null for NaN, and most languages have it for a misspelled field. A time is null until something happens. */
@@ -163,7 +163,7 @@ function* judgeNulls(
 function buildFault(path: string, odd: readonly Cell[], usual: readonly Cell[]): Fault | undefined {
   if (!odd[0] || !usual[0]) return undefined;
   const [found, expected] = [odd[0].type, usual[0].type];
-  const name = (type: FieldType) => TYPE_TITLES[type === "dateText" && expected === "date" ? "text" : type];
+  const name = (type: CellType) => CELL_TITLES[type === "dateText" && expected === "date" ? "string" : type];
   const reason = odd.every(({ owner }) => owner.previous?.fields.get(path)?.type === expected)
     ? text("{0}, but was {1}", name(found), name(expected))
     : describeContrast(name(found), name(expected), listOwners(usual).length);

@@ -13,7 +13,7 @@ const MAX_KINDS = 12;
 const MAX_COMPARED = 200;
 
 const isLabel = ({ type, content }: Cell): boolean =>
-  type === "boolean" || (type === "text" && /^\/?\p{L}[\p{L}._:/ -]{0,80}(?:(?<=v|V)\d)?$/u.test(`${content}`));
+  type === "boolean" || (type === "string" && /^\/?\p{L}[\p{L}._:/ -]{0,80}(?:(?<=v|V)\d)?$/u.test(`${content}`));
 
 /** An even sample. */
 export const spread = <T>(all: readonly T[], max = MAX_COMPARED): readonly T[] =>

@@ -95,7 +95,7 @@ function selectMistakes(
   );
   const isExpected = peers.length
     ? peers.every(
-        (cell) => cell.type !== "text" || (isIdentifier(`${cell.content}`) && !`${cell.content}`.includes(" ")),
+        (cell) => cell.type !== "string" || (isIdentifier(`${cell.content}`) && !`${cell.content}`.includes(" ")),
       )
     : /(?:^| )id$/.test(toWords(path));
   const isMeant = ({ content, isUntyped, parent }: Cell) =>
@@ -112,7 +112,8 @@ const INVALID_JSON = text("invalid JSON");
 
 /** Valid JSON in a place without types has been decoded, so what still looks like it is invalid. */
 export function describePrinted({ type, isUntyped, content, path, parent }: Cell): Text | undefined {
-  if (type !== "text" || !isUntyped || typeof content !== "string" || (path && parent === undefined)) return undefined;
+  if (type !== "string" || !isUntyped || typeof content !== "string" || (path && parent === undefined))
+    return undefined;
   return (
     findPrintedForm(content) ??
     (/^\[?\{"[^\n]*: ?(?:NaN|-?Infinity|undefined|None)[,}]/.test(content) ? INVALID_JSON : undefined)

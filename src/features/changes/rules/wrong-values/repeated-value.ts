@@ -174,7 +174,7 @@ function* findIdentity(
 const isGenerated = ({ path, type, content }: Cell): boolean =>
   path === "_id"
     ? type === "objectId" || type === "uuid"
-    : type === "text" && /^(?:event|message)_?id$/i.test(path) && /^[\da-f-]{32,36}$/.test(`${content}`);
+    : type === "string" && /^(?:event|message)_?id$/i.test(path) && /^[\da-f-]{32,36}$/.test(`${content}`);
 
 /** If such an ID occurs twice, it came with the input. */
 const areGenerated = (cells: readonly Cell[]): boolean =>

@@ -79,7 +79,7 @@ function* findDropped({ written, older, type, run, isNamed }: Siblings): Iterabl
 
 /** Whether fields look like a map with words as keys: counts by country, flags or settings by name. */
 const areCounts = (cells: readonly Cell[]): boolean =>
-  cells.every(({ type, path }) => type === cells[0]?.type && type !== "text" && !namesId(path));
+  cells.every(({ type, path }) => type === cells[0]?.type && type !== "string" && !namesId(path));
 
 function* compareObjects(siblings: Siblings): Iterable<Fault | undefined> {
   const { columns } = siblings;

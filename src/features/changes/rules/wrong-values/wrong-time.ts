@@ -2,7 +2,7 @@ import { largestGroup } from "../../../../core/collections/group-by";
 import { text } from "../../../../core/text";
 import { MINUTE_MS } from "../../../../core/time-units";
 import { findUnit } from "../../../../core/values/epoch-units";
-import { describeContrast } from "../../field-types";
+import { describeContrast } from "../../cell-types";
 import { MIN_SIBLINGS } from "../evidence";
 import { type Cell, FIELD_NAME, type FlatValue, KEY, TIMESTAMP } from "./flat-value";
 import { isOtherSchema } from "./kinds";

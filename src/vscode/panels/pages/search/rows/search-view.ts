@@ -50,11 +50,8 @@ export const hasMoreHits = ({ places }: PlacesSnapshot): boolean =>
   places.some(({ state, why, dropped }) => state !== "complete" || why !== undefined || dropped > 0);
 
 /** The paths that the menus offer for columns and conditions. */
-export const listSeenFields = async (hits: readonly SearchHit[]): Promise<readonly string[]> =>
-  (await seenFields(hits.slice(0, SAMPLES).map(({ item }) => item))).filter((path) => !WRAPPER.test(path));
-
-/** The inside of a date, a number or an ID in Extended JSON is no field of its own. */
-const WRAPPER = /\.\$(?:oid|uuid|date|number\w+)$/;
+export const listSeenFields = (hits: readonly SearchHit[]): Promise<readonly string[]> =>
+  seenFields(hits.slice(0, SAMPLES).map(({ item }) => item));
 
 /** The parts of the places that could not be searched. */
 export const listProblems = ({ places }: PlacesSnapshot, write: TableWriter): readonly Sentence[] =>

@@ -1,24 +1,17 @@
 // The types that outliers and rules tell apart, and how both state a difference.
 import { plural, type Text, text } from "../../core/text";
+import { TYPE_TITLES } from "../fields/type-titles";
 
-export const TYPE_TITLES = {
+/** The types of Fields, with three kinds of strings that often are mistakes, and a field that is missing. */
+export const CELL_TITLES = {
+  ...TYPE_TITLES,
   absent: text("missing"),
-  null: text("null"),
   empty: text("empty"),
   placeholder: text("a placeholder"),
-  boolean: text("a boolean"),
-  number: text("a number"),
-  text: text("text"),
   dateText: text("an ISO date"),
-  date: text("a BSON date"),
-  objectId: text("an ObjectId"),
-  uuid: text("a binary UUID"),
-  other: text("binary data"),
-  list: text("a list"),
-  object: text("an object"),
 } as const satisfies Record<string, Text>;
 
-export type FieldType = keyof typeof TYPE_TITLES;
+export type CellType = keyof typeof CELL_TITLES;
 
 /** A number of a decimal type has the type "number", since only few rules tell it from others. */
 export const DECIMAL_TITLE = text("a decimal");
