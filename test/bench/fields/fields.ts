@@ -43,7 +43,7 @@ api.fields(url.pathToFileURL(file).href).then(({ fields }) => {
 
 export async function run(options: BenchOptions): Promise<object> {
   const { smoke } = options;
-  const rounds = planRounds(smoke, 5);
+  const rounds = planRounds(smoke, 3, 0);
   const nested: OrderFiles = {
     format: "jsonl",
     codec: "none",
@@ -80,7 +80,7 @@ export async function run(options: BenchOptions): Promise<object> {
       const file = await findFile(nested);
       const args = ["-e", MONGODB_SCHEMA, await installPackage("mongodb-schema", "12.7.0"), file];
       const mongodbSchema = toSide({ command: process.execPath, args }, nested.rows);
-      return alternate({ ours: toOurs(["fields", file], nested.rows), mongodbSchema }, planRounds(smoke, 3, 0));
+      return alternate({ ours: toOurs(["fields", file], nested.rows), mongodbSchema }, rounds);
     },
     parquet: () => compareFlat("parquet", "snappy"),
     csv: () => compareFlat("csv", "none"),
