@@ -135,6 +135,7 @@ const ORDERS: Record<string, FolderOrder> = {
       ["masking"],
       ["search"],
       ["changes", "count", "names"],
+      ["fields"],
       ["operations", "runs"],
       ["create-api.ts", "edits", "plain-host.ts"],
       ["exports"],

@@ -217,9 +217,9 @@ describe("the layers", () => {
     }
     assert.ok(panel.some((file) => file.endsWith(".tsx")));
     for (const file of files.filter((one) =>
-      /^src\/core\/(expression\/|input\/(punctuation|time-examples)|time-units)/.test(one),
+      /^src\/core\/(expression\/|values\/field-types|input\/(punctuation|time-examples)|time-units)/.test(one),
     ))
-      for (const path of importsOf(file)) assert.match(path, /^\.\/|\/punctuation$/, `${file} imports ${path}`);
+      for (const path of importsOf(file)) assert.match(path, /^\.\/|\/(punctuation|field-types)$/, `${file} imports ${path}`);
   });
 
   it("say where a login goes, which decides where a stored secret may go", () => {

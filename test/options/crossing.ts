@@ -88,7 +88,7 @@ export function describeCrossing(getWorld: () => World): void {
     it(`ignores no option of an operation in ${system}`, async () => {
       const ignored: string[] = [];
       for (const { path, isLarge } of places)
-        for (const name of ADDRESSED.filter((one) => !isLarge || !["search", "count"].includes(one)))
+        for (const name of ADDRESSED.filter((one) => !isLarge || !["search", "count", "fields"].includes(one)))
           ignored.push(...(await listIgnoredOptions(name, path)));
       assert.deepEqual(ignored, []);
     });

@@ -65,10 +65,10 @@ export function findStartAndStop(field: FieldNode, parent: FieldNode, path: stri
   const toOddity = (kind: Oddity["kind"], sentence: Text): Oddity[] => [{ kind, text: sentence }];
   return [
     ...(isOdd(own.below - ofParent.below)
-      ? toOddity("begun", text("“{0}” was first seen {1}. Older items lack it.", path, time(firstSeen)))
+      ? toOddity("begun", text("“{0}” was first seen at {1}. Older items lack it.", path, time(firstSeen)))
       : []),
     ...(isOdd(own.above - ofParent.above)
-      ? toOddity("stopped", text("“{0}” was last seen {1}. Newer items lack it.", path, time(lastSeen)))
+      ? toOddity("stopped", text("“{0}” was last seen at {1}. Newer items lack it.", path, time(lastSeen)))
       : []),
   ];
 }

@@ -1,6 +1,6 @@
-import type { Coverage, Gap } from "../../core/contract/coverage";
-import { coverageOf, gap, isComplete, mergeGaps } from "../../core/coverage";
-import { type Text, text } from "../../core/text";
+import type { Coverage } from "../../core/contract/coverage";
+import { coverageOf, isComplete, mergeGaps } from "../../core/coverage";
+import type { Text } from "../../core/text";
 import type { Table } from "../../decoders/table";
 import type { FieldCollector } from "../../features/fields/collector";
 import type { Oddity } from "../../features/fields/summary";
@@ -36,7 +36,8 @@ export interface CollectedRows {
 
 const PROGRESS_MS = 200;
 
-const CANCELED = gap(text("Reading was interrupted, so the figures of some rows are incomplete."));
+/** A batch is added whole, so that a canceled read leaves true figures and can be resumed. */
+const UNTIL_DONE = new AbortController().signal;
 
 /** Adds the rows of a table that meet the collector's conditions to it. The location of an example has only `row`. */
 export async function collectRows(
@@ -54,14 +55,13 @@ export async function collectRows(
   const filter = bothFilters(given, query.filter);
   const plan = planFields(table, collector, filter);
   let coverage = coverageOf(0);
-  let interrupted: Gap | undefined;
 
   function report(isAtEnd: boolean): CollectedRows {
     noteConflicts(table, collector);
     const used = [...(given.used ?? []), ...plan.listUsedColumns()];
     const unmatched = isAtEnd ? listEncodingGaps(table, conditions, given.typed, collector.items > 0) : [];
     const own = [...listNumberGaps(table, conditions, used), ...unmatched, ...collector.gaps];
-    const gaps = mergeGaps([...own, ...coverage.gaps, ...(interrupted ? [interrupted] : [])]);
+    const gaps = mergeGaps([...own, ...coverage.gaps]);
     const hint = joinHints([
       isAtEnd && table.isNarrowed && coverage.read === 0 && isComplete(coverage) ? NO_PARTITION : undefined,
       isAtEnd ? query.explainAbsentFields?.(collector.items > 0) : undefined,
@@ -83,12 +83,8 @@ export async function collectRows(
       for await (const batch of readBatches(table, request, inner)) {
         if (plan.isOutdated(batch)) break;
         const { rows, undecided } = await selectRows(filter, batch, inner);
-        const before = interrupted;
-        interrupted = CANCELED;
-        coverage = { ...coverage, read: batch.first + batch.count };
-        const skipped = listRowGaps([...undecided, ...(await plan.add(batch, rows, inner))]);
-        interrupted = before;
-        coverage = { ...coverage, gaps: mergeGaps([...coverage.gaps, ...batch.gaps, ...skipped]) };
+        const skipped = listRowGaps([...undecided, ...(await plan.add(batch, rows, UNTIL_DONE))]);
+        coverage = { read: batch.first + batch.count, gaps: mergeGaps([...coverage.gaps, ...batch.gaps, ...skipped]) };
         if (batch.last) return report(true);
         if (performance.now() >= until && coverage.read !== table.total) return report(false);
         if (!onProgress || performance.now() - reported < PROGRESS_MS) continue;

@@ -95,7 +95,8 @@ export async function run(options: BenchOptions): Promise<object> {
         }
         const address = `kafka://${broker}/fields`;
         const count = toOurs(["count", address, "--by", "status", "--measure", "amount"], nested.rows);
-        return alternate({ ours: toOurs(["fields", address], nested.rows), count }, rounds);
+        const countByOneField = toOurs(["count", address, "--by", "status"], nested.rows);
+        return alternate({ ours: toOurs(["fields", address], nested.rows), count, countByOneField }, rounds);
       }),
     async memory() {
       const rows = smoke ? 20_000 : 10_000_000;

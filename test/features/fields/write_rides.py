@@ -110,7 +110,7 @@ with open(f"{folder}/flat.csv", "w", newline="", encoding="utf-8") as file:
     writer.writeheader()
     writer.writerows(flat)
 
-record = lambda name, **fields: {"type": "record", "name": name, "fields": [{"name": n, "type": t} for n, t in fields.items()]}
+record = lambda name, /, **fields: {"type": "record", "name": name, "fields": [{"name": n, "type": t} for n, t in fields.items()]}
 schema = record(
     "Ride", id="long", trace="long", rider="long", zone=["null", "int"], city=["null", "string"], token="string", km=["null", "double"],
     price={"type": "bytes", "logicalType": "decimal", "precision": 9, "scale": 2}, paid=["null", "boolean"],
@@ -132,5 +132,5 @@ with open(f"{folder}/rides.jsonl", "w", encoding="utf-8") as file:
 of_flat = describe(flat)
 for name, field in of_flat.items():
     query = f'SELECT count(*) - count("{name}"), count(DISTINCT "{name}") FROM \'{folder}/flat.parquet\''
-    field["nulls"], field["distinct"] = duckdb.sql(query).fetchone()
+    field["nulls"], field["distinct"] = duckdb.sql(query).fetchall()[0]
 json.dump({"nested": describe(rows), "flat": of_flat, "loose": describe(loose)}, open(f"{folder}/expected.json", "w"))

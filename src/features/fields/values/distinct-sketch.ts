@@ -8,16 +8,20 @@ export class DistinctSketch {
   private readonly ranks = new Uint8Array(REGISTERS);
   /** The number of registers with each rank, which makes an estimate cheap. */
   private readonly counts = new Int32Array(MAX_RANK + 1).fill(REGISTERS, 0, 1);
+  /** The lowest rank of any register. Most hashes have no higher one, and so need no look at theirs. */
+  private lowest = 0;
 
   /** Takes the two halves of a hash of 64 bits. */
   add(high: number, low: number): void {
-    const index = high >>> (32 - INDEX_BITS);
     const rank = Math.clz32(low) + 1;
+    if (rank <= this.lowest) return;
+    const index = high >>> (32 - INDEX_BITS);
     const before = this.ranks[index] as number;
     if (rank <= before) return;
     this.ranks[index] = rank;
     (this.counts[before] as number)--;
     (this.counts[rank] as number)++;
+    while (this.counts[this.lowest] === 0) this.lowest++;
   }
 
   estimate(): number {

@@ -164,8 +164,11 @@ export class FieldValues {
       else return false;
     }
     if (first === end || (bytes[first] === ZERO && end - first > 1 && point !== first + 1)) return false;
-    if (end - first > MAX_PLAIN_DIGITS) this.addDigits(bytes.toString("latin1", start, end), weight, item);
-    else {
+    if (end - first > MAX_PLAIN_DIGITS) {
+      const digits = bytes.toString("latin1", start, end);
+      if (point < 0 && end - first <= MAX_KEPT_LENGTH) this.addInteger(BigInt(digits), weight, item);
+      else this.addDigits(digits, weight, item);
+    } else {
       const size = point < 0 ? units : units / (POWERS[end - 1 - point] as number);
       this.addDouble(first > start ? -size : size, weight, item);
     }

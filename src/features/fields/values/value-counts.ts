@@ -1,3 +1,4 @@
+import { randomInt } from "node:crypto";
 import type { Decoded } from "../../../core/values/decoded";
 import { estimateMemory } from "../../../core/values/estimate-memory";
 import type { FieldType } from "../../../core/values/field-types";
@@ -14,6 +15,12 @@ const EAGER_ENTRIES = 1_000;
 const ENTRY_BYTES = 56;
 /** The largest error of a listed count, as a share of it. */
 const MAX_ERROR = 0.03;
+
+/** Random, so that no data can be prepared to collide. No result depends on the bucket of a value. */
+const [HIGH_FACTOR, LOW_FACTOR] = [randomInt(2 ** 30) * 2 + 1, randomInt(2 ** 30) * 2 + 1];
+
+const findBucket = (high: number, low: number, mask: number): number =>
+  ((Math.imul(high, HIGH_FACTOR) + Math.imul(low, LOW_FACTOR)) >>> 16) & mask;
 
 /** The memory that all fields of one collector share. */
 export interface MemoryBudget {
@@ -55,7 +62,7 @@ export class ValueCounts {
   add(high: number, low: number, weight: number, item: number): number {
     const { buckets, hashes, figures } = this;
     const mask = buckets.length - 1;
-    let bucket = high & mask;
+    let bucket = findBucket(high, low, mask);
     for (let entry = (buckets[bucket] as number) - 1; entry >= 0; entry = (buckets[bucket] as number) - 1) {
       if (hashes[2 * entry] === high && hashes[2 * entry + 1] === low) {
         const at = FIGURES * entry;
@@ -180,7 +187,7 @@ export class ValueCounts {
     const { buckets, hashes } = this;
     const mask = buckets.length - 1;
     for (let entry = 0; entry < this.size; entry++) {
-      let bucket = (hashes[2 * entry] as number) & mask;
+      let bucket = findBucket(hashes[2 * entry] as number, hashes[2 * entry + 1] as number, mask);
       while (buckets[bucket] !== 0) bucket = (bucket + 1) & mask;
       buckets[bucket] = entry + 1;
     }
