@@ -76,7 +76,7 @@ const formatValue = (value: unknown): string => clip(formatCell(value), MAX_VALU
 function formatValues({ distinct = 0, present, min, max, top, types }: Field): string {
   const isRange = min !== undefined && (distinct > MAX_CHOICES || top.every(({ count }) => count === 1));
   const isDominated = (top[0]?.count ?? 0) >= Math.max(2, present * MIN_NAMED_SHARE) && types[0]?.type !== "number";
-  if (isRange && !isDominated) return distinct === 1 ? formatValue(min) : `${formatValue(min)} – ${formatValue(max)}`;
+  if (isRange && !isDominated) return [...new Set([min, max].map(formatValue))].join(" – ");
   const named = top
     .slice(0, MAX_NAMED)
     .map(({ value, count }) => `${formatValue(value)} ${formatShare(count, present)}`);

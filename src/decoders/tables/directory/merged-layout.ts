@@ -68,7 +68,8 @@ export class MergedLayout implements Layout {
     for (const [index, column] of file.columns.entries()) if (!keys.has(column.name)) add(column, { index });
     // Delimited text declares no types, and JSON with so many names has data in them.
     if (file.schema || (!file.format.includes("csv") && file.columns.length <= DENSE_LENGTH))
-      for (const column of file.columns) if (!keys.has(column.name)) this.conflicts.note(column, path);
+      for (const [index, column] of file.columns.entries())
+        if (!keys.has(column.name) && !isUntyped(file, index)) this.conflicts.note(column, path);
     for (const [name, value] of keys) add({ name, type: "text" }, { value });
     this.first ??= { file, path };
     const model = this.first.file;
@@ -79,6 +80,10 @@ export class MergedLayout implements Layout {
     return sources;
   }
 }
+
+/** Parquet stores a column without a type, as pandas writes one that has only nulls, as 32-bit integers. */
+const isUntyped = (file: Table, column: number): boolean =>
+  file.columns[column]?.type === "int32" && file.readStatistics?.(column).min === undefined;
 
 const labelled = (column: Column, path: string): Column => ({
   name: column.name,
