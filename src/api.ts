@@ -844,6 +844,8 @@ export interface ApiCountGroup {
   readonly sum?: string;
   readonly min?: string;
   readonly max?: string;
+  /** The sum divided by the number of added values, as decimal text with up to 15 digits, or with the sum's decimals. */
+  readonly mean?: string;
 }
 
 export interface MarkOptions {

@@ -33,8 +33,8 @@ const DESCRIPTIONS: Readonly<Record<ToolName, string>> = {
     "entries: the items are the entries of a Redis stream or collection, or a file's rows. values: add whole items. " +
     "allowTrace: also read values where that resets their idle time.",
   count:
-    'Counts the matches of search, grouped by fields: by ["value.status"]. measure: a field to sum. ' +
-    "minCount 2 finds duplicates.",
+    'Counts the matches of search, grouped by fields: by ["value.status"]. measure: a field for sum and mean. ' +
+    "minCount 2 finds duplicates. Redis keys also have key.prefix, key.type, key.ttl, key.expires and key.size (bytes).",
   lag:
     "Lag and verdict of the consumer groups, queues and job queues of a connection, worst first. " +
     "since (1h, max 1d): adds past lag, outages and restarts. wait (30s): until caught up. " +

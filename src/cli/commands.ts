@@ -57,6 +57,9 @@ const QUERY = {
   "engine spark": "run on the Spark of an HDFS connection; for a URL, on that in SPARK_REMOTE",
 };
 
+const KEY_FIELDS = `Keys in Redis and Memcached have fields that need no value, and so no --allow-trace: key.prefix, key.type,
+key.ttl (seconds, or null), key.expires (true or false), and in Redis key.size (bytes of memory).`;
+
 const TABLE = {
   list: {
     operations: ["list"],
@@ -117,6 +120,7 @@ const TABLE = {
       "search 'kafka://localhost:9092/ship*' --text refund --follow",
       "search mongodb://localhost/shop/orders --query '{ total: { $gt: 100 } }'",
     ],
+    notes: [KEY_FIELDS],
   },
   count: {
     operations: ["count"],
@@ -124,7 +128,7 @@ const TABLE = {
     summary: "Count items by the values of their fields",
     flags: {
       "by FIELD,FIELD": "the fields whose values make a group",
-      "measure FIELD": "add the sum, min and max of this field",
+      "measure FIELD": "add the sum, min, max and mean of this field",
       "min-count N": "only groups of at least N; 2 finds duplicates",
       ...QUERY,
       ...limit("groups", 1000),
@@ -134,7 +138,9 @@ const TABLE = {
       "count orders.parquet --by value.status --expression 'value.total > 100' --json",
       "count kafka://localhost:9092/orders --by key --min-count 2",
       "count redis://localhost/0/events --entries --by value.status --allow-trace",
+      "count redis://localhost/0 --by key.prefix,key.expires --measure key.size",
     ],
+    notes: [KEY_FIELDS],
   },
   lag: {
     operations: ["lag"],

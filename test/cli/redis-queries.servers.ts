@@ -63,7 +63,7 @@ describe("queries of Redis", () => {
     it("count and match each entry of a stream by itself", async () => {
       const paid = ["--where", "value.status=paid", "--measure", "value.total"];
       assert.deepEqual((await entries("count", "events", ...paid)).rows, [
-        { values: [], count: 2, sum: "40", min: "10", max: "30" },
+        { values: [], count: 2, sum: "40", min: "10", max: "30", mean: "20" },
       ]);
       assert.deepEqual(countGroups(await entries("count", "events", "--by", "value.status")), { paid: 2, failed: 1 });
       for (const flags of [
@@ -189,6 +189,35 @@ describe("queries of Redis", () => {
     );
   });
 
+  it("count keys, memory and missing expiry by prefix without reading them", async () => {
+    const lasting = ["px:cart:7", "px:cart:8:items", "px:user:ann@example.com:cart"];
+    for (const key of lasting) await redis.set(key, "x".repeat(key.length * 20));
+    await redis.set("px:cart:9", "x", "EX", 600);
+    const sizes = await Promise.all(
+      [...lasting, "px:cart:9"].map(async (key) => Number(await redis.memory("USAGE", key))),
+    );
+    const [seven = 0, eight = 0, user, nine] = sizes;
+    const { code, rows } = await run("count", "0/px:*", "--by", "key.prefix,key.expires", "--measure", "key.size");
+    assert.equal(code, 0);
+    assert.deepEqual(rows.map(({ values, count, sum, mean }) => [...values, count, sum, mean].join(" ")).sort(), [
+      `px:cart: false 2 ${seven + eight} ${(seven + eight) / 2}`,
+      `px:cart: true 1 ${nine} ${nine}`,
+      `px:user: false 1 ${user} ${user}`,
+    ]);
+    assert.deepEqual(countGroups(await run("count", "0/px:*", "--where", "key.prefix=px:user:", "--by", "key.type")), {
+      string: 1,
+    });
+  });
+
+  it("name the fact of a key that a field seems to mean", async () => {
+    assert.match((await run("count", "0/session:*", "--by", "prefix")).stderr, /“key\.prefix”/);
+    assert.match((await run("count", "0/session:*", "--by", "ttl", "--allow-trace")).stderr, /“key\.ttl”/);
+    assert.match((await run("count", "0/session:*", "--measure", "size")).stderr, /“key\.size”/);
+    assert.match((await run("search", "0/session:*", "--expression", "ttl < 60")).stderr, /“key\.ttl”/);
+    const ofValues = await entries("count", "events", "--by", "status");
+    assert.doesNotMatch(ofValues.stderr, /A key's/);
+  });
+
   it("print whole values in the chosen format, and are partial if one does not fit it", async () => {
     const long = "x".repeat(200_000);
     await redis.multi().set("v:long", long).set("v:int", "0000").rpush("v:ints", "0000").exec();
@@ -209,6 +238,13 @@ describe("queries of Redis", () => {
     await redis.set("price", '{"total":"20.0"}');
     const report = await ask("changes", { address: `${DB}/price`, wait_for_previous: true });
     assert.match(report, /"before":\{"total":20\.0\},"after":\{"total":"20\.0"\}/);
+  });
+
+  it("give an agent the prefix of the masked name", async () => {
+    await redis.set("ann@example.com:cart:7", "v");
+    const report = await ask("count", { address: DB, by: ["key.prefix"], limit: 100 });
+    assert.match(report, /"values":\["session:"\],"count":3/);
+    assert.doesNotMatch(report, /ann@/);
   });
 
   it("ignore an agent's empty list, and name its empty range", async () => {

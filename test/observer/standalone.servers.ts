@@ -96,7 +96,7 @@ describe("the observer without the editor", () => {
       ["cluster://shop/redis/0/greeting"],
     );
     const id = "9007199254740993";
-    assert.deepEqual(results.count.groups, [{ values: [BigInt(id)], count: 1, sum: id, min: id, max: id }]);
+    assert.deepEqual(results.count.groups, [{ values: [BigInt(id)], count: 1, sum: id, min: id, max: id, mean: id }]);
     for (const name of ["list", "read", "decode", "health", "lag", "locks", "search", "count"])
       assert.deepEqual([name, results[name].complete, results[name].why], [name, true, undefined]);
     assert.match(results.decodeJson, /"value":\{"id":9007199254740993\}/);

@@ -89,7 +89,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     await hideSidebar(workbench);
     await panel.button("Count").click();
     await panel.frame.getByRole("combobox", { name: "Count by" }).fill("value.city");
-    await panel.frame.getByRole("combobox", { name: "Sum, min and max of" }).fill("value.total");
+    await panel.frame.getByRole("combobox", { name: "Sum, min, max and mean of" }).fill("value.total");
     await panel.frame.getByRole("dialog").getByRole("button").click();
     await panel.frame
       .locator(".search-status")

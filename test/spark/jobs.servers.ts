@@ -93,8 +93,8 @@ describe("a job on Spark", () => {
     const { code, stdout } = await runMain([...args, "--json", "--engine", "spark"], { environment });
     const { groups, total, distinct, complete, engine } = JSON.parse(stdout);
     assert.deepEqual(groups, [
-      { values: ["Oslo"], count: 2, sum: "5.75", min: "0.25", max: "5.50" },
-      { values: ["Lyon"], count: 1, sum: "7.25", min: "7.25", max: "7.25" },
+      { values: ["Oslo"], count: 2, sum: "5.75", min: "0.25", max: "5.50", mean: "2.875" },
+      { values: ["Lyon"], count: 1, sum: "7.25", min: "7.25", max: "7.25", mean: "7.25" },
     ]);
     assert.deepEqual([code, total, distinct, complete, engine], [0, 3, 2, true, "spark"]);
     const printed = await runMain([...args, "--engine", "spark"], { environment });

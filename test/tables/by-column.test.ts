@@ -383,7 +383,7 @@ describe("work on the columns of a table", () => {
     await countRows(await open(`key,value\n${lines.join("")}`, "a.csv"), counter, NEVER);
     const { groups, matching, distinct } = await counter.groups.list(2, 4, NEVER);
     assert.deepEqual([matching, distinct], [5_000, 75_000]);
-    assert.deepEqual(groups[3], { values: ["k3"], count: 2, sum: "0.6", min: "0.3", max: "0.3" });
+    assert.deepEqual(groups[3], { values: ["k3"], count: 2, sum: "0.6", min: "0.3", max: "0.3", mean: "0.3" });
   });
 
   it("finds the rows of a group by a path into a column, or by the whole row", async () => {

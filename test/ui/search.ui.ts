@@ -137,7 +137,7 @@ describe("searching in the workbench", () => {
       await panel.button("Count").click();
       await panel.frame.getByRole("combobox", { name: "Count by" }).fill(by);
       await panel.frame.getByRole("combobox", { name: "And by" }).fill(andBy);
-      await panel.frame.getByRole("combobox", { name: "Sum, min and max of" }).fill(measure);
+      await panel.frame.getByRole("combobox", { name: "Sum, min, max and mean of" }).fill(measure);
       await panel.frame.getByRole("dialog").getByRole("checkbox").setChecked(onlyDuplicates);
       if (measure) await workbench.picture("count-form");
       await panel.frame.getByRole("dialog").getByRole("button").click();
@@ -153,8 +153,8 @@ describe("searching in the workbench", () => {
     await panel.frame.getByRole("menuitem", { name: "Copy…" }).click();
     await workbench.quickInput.pick("CSV");
     // Every tenth of the amounts 0 to 899 is a test.
-    const lines = [`web,810,${810 / 902},364500,1,899`, `test,90,${90 / 902},40050,0,890`, `,2,${2 / 902},,,`];
-    await workbench.clipboard(["headers.source,count,share,sum,min,max", ...lines, ""].join("\r\n"));
+    const lines = [`web,810,${810 / 902},364500,1,899,450`, `test,90,${90 / 902},40050,0,890,445`, `,2,${2 / 902},,,,`];
+    await workbench.clipboard(["headers.source,count,share,sum,min,max,mean", ...lines, ""].join("\r\n"));
     await panel.button("Remove “Count by headers.source”").click();
     await panel.has("the records again", ([first]) => first?.[3] === "uncounted");
   });

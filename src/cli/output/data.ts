@@ -3,6 +3,7 @@ import { hexdump, isReadable, shown, utf8 } from "../../core/bytes";
 import { timestamp } from "../../core/text";
 import { decodedJson } from "../../core/values/decoded-json";
 import { withIsoDates } from "../../core/values/extended-dates";
+import { shortenMean } from "../../features/count/mean";
 import { tabulateFields } from "../../features/search/readable-fields";
 import { exactJson, toDecoded } from "../../observer/operations/exact-json";
 import type { ProfileList } from "../../observer/operations/profiles";
@@ -216,10 +217,10 @@ export function printCount(result: ApiCount, terminal: Terminal, { by = [], meas
   // Separators would break the arithmetic of a script.
   const formatNumber = (value: number) => (out.isTerminal ? formatCount(value) : `${value}`);
   const titles = (groups[0]?.values ?? by).map((_, index) => by[index] ?? `VALUE ${index + 1}`);
-  const figures = (["sum", "min", "max"] as const).map(
+  const figures = (["sum", "min", "max", "mean"] as const).map(
     (name): Column<ApiCountGroup> => ({
       title: measure ? `${name.toUpperCase()}(${measure})` : name.toUpperCase(),
-      cell: (group) => group[name],
+      cell: (group) => (name === "mean" ? shortenMean(group) : group[name]),
       kind: "number",
       isOptional: true,
     }),

@@ -390,7 +390,13 @@ export const ENTRY_FACTS: readonly string[] = ["id", "index", "field", "score"];
  * What a server knows of a key without reading its value. The time to live is in seconds, and null if there is none.
  * The size is its memory in bytes.
  */
-export const KEY_FACTS: readonly string[] = ["key.type", "key.ttl", "key.expires", "key.size"];
+export const KEY_FACTS: readonly string[] = ["key.type", "key.ttl", "key.expires", "key.size", "key.prefix"];
+
+/**
+ * The fact with the delimiter of a key's name. `key.prefix` is computed from it and the name that the filter sees, which
+ * may be masked.
+ */
+export const KEY_DELIMITER = "key.delimiter";
 
 export interface ProjectedValue {
   /** The fields that were read, written as in `SearchSink.paths`. */

@@ -10,7 +10,7 @@ export type SparkFunction =
   | ("replace" | "translate" | "regexp_replace" | "regexp_extract" | "url_decode")
   | ("unix_micros" | "make_dt_interval" | "exists" | "get" | "size" | "map_keys" | "map_values" | "map_contains_key")
   | ("struct" | "to_json" | "try_parse_json" | "try_variant_get" | "xxhash64" | "monotonically_increasing_id")
-  | ("count" | "sum" | "min" | "max" | "first");
+  | ("count" | "sum" | "avg" | "min" | "max" | "first");
 
 /** A `number` is an integer of 32 bits, and a `bigint` one of 64. */
 export type SparkLiteral = null | boolean | string | number | bigint | { readonly double: number };

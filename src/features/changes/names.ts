@@ -1,7 +1,7 @@
 import { clip, shown } from "../../core/bytes";
 import type { ItemName } from "../../core/contract/changes";
-import { UNLOCK_LATCHES } from "../../core/frameworks/library-locks";
 import { generalizePart, isIdentifier } from "../../core/names/name-patterns";
+import { findKindPrefix } from "../../core/names/name-prefix";
 
 /** Splits a name into its levels. Rules call this for millions of names, and `split` takes several times as long. */
 export function splitName({ path, delimiter, member }: ItemName): string[] {
@@ -25,18 +25,9 @@ export function toPattern(name: ItemName): string {
   return pattern ?? "";
 }
 
-/**
- * The prefix, directory, topic, collection or table under which a change is listed. A prefix ends before its first
- * identifier, so that `user:1:cart` and `user:2:cart` are both in `user:`. It is empty for a name without levels.
- */
-export function findGroupName({ path, delimiter, member }: ItemName): string {
-  if (member !== undefined) return path;
-  if (!delimiter) return "";
-  if (delimiter === ":" && path.startsWith(UNLOCK_LATCHES)) return UNLOCK_LATCHES;
-  const parts = splitName({ path, delimiter }).slice(0, -1);
-  const end = parts.findIndex((part, at) => at > 0 && isIdentifier(part));
-  return parts.length ? `${(end < 0 ? parts : parts.slice(0, end)).join(delimiter)}${delimiter}` : "";
-}
+/** The prefix, directory, topic, collection or table under which a change is listed. */
+export const findGroupName = ({ path, delimiter = "", member }: ItemName): string =>
+  member === undefined ? findKindPrefix(path, delimiter) : path;
 
 /**
  * The part of a name that code would contain: `lock:customer:` for `lock:customer:7`. It is the first run of levels

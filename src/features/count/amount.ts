@@ -21,6 +21,13 @@ export class Amount {
     return new Amount(this.units * BigInt(factor), this.scale);
   }
 
+  /** The quotient, rounded half away from zero to `scale` digits after the point. */
+  dividedBy(divisor: number, scale: number): Amount {
+    const dividend = this.units * 10n ** BigInt(Math.max(0, scale - this.scale));
+    const whole = BigInt(divisor) * 10n ** BigInt(Math.max(0, this.scale - scale));
+    return new Amount((2n * dividend + (dividend < 0n ? -whole : whole)) / (2n * whole), scale);
+  }
+
   isBelow(other: Amount): boolean {
     const scale = Math.max(this.scale, other.scale);
     return this.unitsAt(scale) < other.unitsAt(scale);

@@ -77,6 +77,11 @@ export class Counter implements SearchSink {
       : listFieldUses(condition, this.fields.slice(0, by.length), this.fields[by.length]);
   }
 
+  /** The counted fields, as they were written, that no item has had so far. */
+  listUnseen(): readonly string[] {
+    return [...this.unseen].flatMap((at) => this.fields[at]?.name ?? []);
+  }
+
   /** @param fields the counted fields and the measure, if their paths mean something else in these items, as in a table */
   async prepare(item: SearchedItem, fields = this.fields): Promise<((group?: ItemGroup) => void) | Undecided> {
     const values = await readValues(fields, item);

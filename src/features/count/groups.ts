@@ -14,7 +14,7 @@ import { Amount, parseAmount } from "./amount";
 import { GroupKey, readKey, TAG } from "./group-key";
 import { type GroupHandle, GroupTable } from "./group-table";
 import { KeptValues } from "./kept-values";
-import { MEASURE_BYTES, type Measure, Measures } from "./measures";
+import { MEASURE_BYTES, type Measure, Measures, type Totals } from "./measures";
 import { parseInstant, TimeRanges } from "./time-ranges";
 
 /** @limit Views | Groups of a count | {count}. A count of a table stops there, with a partial result. */
@@ -33,7 +33,7 @@ const MAX_UNPACKED_GROUPS = 100_000;
 const MAX_EXAMPLE_LENGTH = 40;
 const PART_GROUPS = 1_000;
 
-/** A measure of times has no `sum`. */
+/** A measure of times has neither `sum` nor `mean`. */
 export interface Group extends Partial<Measure> {
   readonly values: readonly Decoded[];
   readonly count: number;
@@ -172,13 +172,14 @@ export class Groups {
     if (measure) {
       const [sum, min, max] = [measure.sum, measure.min, measure.max].map(parseAmount);
       // A server may drop the zeros at the end of a sum.
-      if (sum && min && max) this.measureAll(handle, { sum: sum.plus(new Amount(0n, min.scale)), min, max });
+      if (sum && min && max)
+        this.measureAll(handle, { sum: sum.plus(new Amount(0n, min.scale)), min, max, numbers: items });
       else this.measureOther(handle, measure.sum, items);
       return;
     }
     for (const one of Array.isArray(value) ? value : [value]) {
       const amount = parseAmount(one);
-      if (amount) this.measureAll(handle, { sum: amount.times(items), min: amount, max: amount });
+      if (amount) this.measureAll(handle, { sum: amount.times(items), min: amount, max: amount, numbers: items });
       else if (one !== null) this.measureOther(handle, one, items);
     }
   }
@@ -205,7 +206,7 @@ export class Groups {
   }
 
   /** Adds the figures of several numbers to the measure of a group. */
-  measureAll(handle: GroupHandle, figures: Measure<Amount>): void {
+  measureAll(handle: GroupHandle, figures: Totals): void {
     this.hasNumbers = true;
     if (!this.measures.merge(handle, figures)) this.skipped.noRoom++;
   }

@@ -2,11 +2,22 @@ import { Decimal, type Decoded } from "../../core/values/decoded";
 import { unwrap } from "../search/unwrap";
 import { Amount, parseAmount } from "./amount";
 import type { GroupHandle, GroupTable } from "./group-table";
+import { formatMean } from "./mean";
 
-export interface Measure<Figure = string> {
-  readonly sum: Figure;
-  readonly min: Figure;
-  readonly max: Figure;
+export interface Measure {
+  readonly sum: string;
+  readonly min: string;
+  readonly max: string;
+  readonly mean: string;
+}
+
+/** The figures of some numbers, from which those of more can be computed. */
+export interface Totals {
+  readonly sum: Amount;
+  readonly min: Amount;
+  readonly max: Amount;
+  /** How many numbers there are. Unlike a group's count, it leaves out nulls, and includes each item of a list. */
+  readonly numbers: number;
 }
 
 /** A figure is a whole double of units, and a byte with its scale. */
@@ -15,9 +26,17 @@ const FIGURE_BYTES = 9;
 export const MEASURE_BYTES = 1 + FIGURE_BYTES;
 const STATE = { none: 0, single: 1, inSlot: 2, large: 3, longSingle: 4, narrow: 5 } as const;
 /** A slot has the figures of a group with several numbers. */
-const [SUM, MIN, MAX, SLOT_BYTES] = [0, FIGURE_BYTES, 2 * FIGURE_BYTES, 3 * FIGURE_BYTES];
-/** A narrow slot has the minimum and the maximum with units of 32 bits. Such a sum follows its index in the entry. */
-const [NARROW_FIGURE_BYTES, NARROW_BYTES, NARROW_SUM] = [5, 10, 5];
+const [SUM, MIN, MAX] = [0, FIGURE_BYTES, 2 * FIGURE_BYTES];
+const NUMBERS = 3 * FIGURE_BYTES;
+const SLOT_BYTES = NUMBERS + 4;
+const MAX_SLOT_NUMBERS = 2 ** 32 - 1;
+/**
+ * A narrow slot has the minimum and the maximum with units of 32 bits, and a byte that counts its numbers. Such a sum
+ * follows its index in the entry.
+ */
+const [NARROW_FIGURE_BYTES, NARROW_BYTES, NARROW_SUM] = [5, 11, 5];
+const NARROW_NUMBERS = 2 * NARROW_FIGURE_BYTES;
+const MAX_NARROW_NUMBERS = 0xff;
 /** The slot in which narrow figures are changed. */
 const WORK_SLOT = 0;
 const BLOCK_SLOTS = 1 << 14;
@@ -29,11 +48,11 @@ const POWERS = Array.from({ length: MAX_DIGITS + 1 }, (_, power) => 10 ** power)
 const LARGE_BYTES = 300;
 
 /**
- * The exact sum, minimum and maximum of each group. Most of very many groups have one number, which stays in their
+ * The exact sum, minimum and maximum of each group, and its mean. Most of very many groups have one number, which stays in their
  * entry. The others get a slot for figures of up to 15 digits, and `bigint`s beyond that.
  */
 export class Measures {
-  private readonly large = new Map<GroupHandle, Measure<Amount> | string>();
+  private readonly large = new Map<GroupHandle, Totals | string>();
   private readonly blocks: DataView[] = [];
   private readonly narrowBlocks: DataView[] = [];
   private slots = 0;
@@ -64,19 +83,20 @@ export class Measures {
     if (isShort) return undefined;
     const amount = parseAmount(value);
     if (!amount) return "notNumber";
-    return this.merge(handle, { sum: amount, min: amount, max: amount }) ? undefined : "noRoom";
+    return this.merge(handle, { sum: amount, min: amount, max: amount, numbers: 1 }) ? undefined : "noRoom";
   }
 
   /** Adds the figures of some numbers. Returns false, without a change, if there is no room for them. */
-  merge(handle: GroupHandle, added: Measure<Amount>): boolean {
+  merge(handle: GroupHandle, added: Totals): boolean {
     const known = this.read(handle);
     const sum = known ? known.sum.plus(added.sum) : added.sum;
     const min = known && !added.min.isBelow(known.min) ? known.min : added.min;
     const max = known && !known.max.isBelow(added.max) ? known.max : added.max;
+    const numbers = (known?.numbers ?? 0) + added.numbers;
     const { view } = this.table.chunk(handle);
     const at = this.table.extraOffset(handle);
     const isLarge = view.getUint8(at) === STATE.large;
-    const isSingle = !known && isSame(sum, min) && isSame(sum, max);
+    const isSingle = numbers === 1 && isSame(sum, min) && isSame(sum, max);
     if (isSingle && fitsSlot(sum, MAX_UNITS)) return this.addUnits(handle, Number(sum.units), sum.scale);
     if (isSingle && sum.scale <= 0xff && BigInt.asIntN(64, sum.units) === sum.units) {
       view.setUint8(at, STATE.longSingle);
@@ -84,28 +104,34 @@ export class Measures {
       view.setUint8(at + 9, sum.scale);
       return true;
     }
-    if (!isLarge && fitsSlot(sum, Number.MAX_SAFE_INTEGER) && fitsSlot(min, MAX_UNITS) && fitsSlot(max, MAX_UNITS)) {
+    const fits = fitsSlot(sum, Number.MAX_SAFE_INTEGER) && fitsSlot(min, MAX_UNITS) && fitsSlot(max, MAX_UNITS);
+    if (!isLarge && fits && numbers <= MAX_SLOT_NUMBERS) {
       const slot = this.findSlot(view, at);
       const [block, start] = [this.findBlock(slot), toSlotOffset(slot)];
       writeFigure(block, start + SUM, Number(sum.units), sum.scale);
       writeFigure(block, start + MIN, Number(min.units), min.scale);
       writeFigure(block, start + MAX, Number(max.units), max.scale);
+      block.setUint32(start + NUMBERS, numbers, true);
       return slot !== WORK_SLOT || this.storeWork(view, at);
     }
     if (!isLarge && !this.hasRoom()) return false;
     view.setUint8(at, STATE.large);
     const isPacked = isLarge ? typeof this.large.get(handle) === "string" : this.large.size >= this.maxUnpacked;
-    this.large.set(handle, isPacked ? packAmounts([sum, min, max]) : { sum, min, max });
+    const totals = { sum, min, max, numbers };
+    this.large.set(handle, isPacked ? packTotals(totals) : totals);
     return true;
   }
 
   /** Undefined if the group has no number. */
   format(handle: GroupHandle): Measure | undefined {
-    const measure = this.read(handle);
-    return measure && { sum: `${measure.sum}`, min: `${measure.min}`, max: `${measure.max}` };
+    const totals = this.read(handle);
+    if (!totals) return undefined;
+    const sum = `${totals.sum}`;
+    const mean = totals.numbers === 1 ? sum : formatMean(totals.sum, totals.numbers);
+    return { sum, min: `${totals.min}`, max: `${totals.max}`, mean };
   }
 
-  private read(handle: GroupHandle): Measure<Amount> | undefined {
+  private read(handle: GroupHandle): Totals | undefined {
     const { view } = this.table.chunk(handle);
     const at = this.table.extraOffset(handle);
     const state = view.getUint8(at);
@@ -114,16 +140,17 @@ export class Measures {
         state === STATE.single
           ? readAmount(view, at + 1)
           : new Amount(view.getBigInt64(at + 1, true), view.getUint8(at + 9));
-      return { sum: only, min: only, max: only };
+      return { sum: only, min: only, max: only, numbers: 1 };
     }
     if (state === STATE.none) return undefined;
     if (state === STATE.large) {
       const figures = this.large.get(handle);
-      return typeof figures === "string" ? unpackAmounts(figures) : figures;
+      return typeof figures === "string" ? unpackTotals(figures) : figures;
     }
     const slot = this.findSlot(view, at);
     const figure = (offset: number) => readAmount(this.findBlock(slot), toSlotOffset(slot) + offset);
-    return { sum: figure(SUM), min: figure(MIN), max: figure(MAX) };
+    const numbers = this.findBlock(slot).getUint32(toSlotOffset(slot) + NUMBERS, true);
+    return { sum: figure(SUM), min: figure(MIN), max: figure(MAX), numbers };
   }
 
   /** The slot of an entry, or else `WORK_SLOT` with its figures, which `storeWork` must follow after a change. */
@@ -131,10 +158,13 @@ export class Measures {
     const state = entry.getUint8(at);
     if (state === STATE.inSlot) return entry.getUint32(at + 1, true);
     if (this.slots === 0) this.addSlot();
-    if (state === STATE.narrow) this.copyNarrow(entry, at, loadFigure);
-    else
+    if (state === STATE.narrow) this.copyNarrow(entry, at, LOAD);
+    else {
+      const work = this.findBlock(WORK_SLOT);
       for (const offset of [SUM, MIN, MAX])
-        writeFigure(this.findBlock(WORK_SLOT), offset, entry.getFloat64(at + 1, true), entry.getUint8(at + 9));
+        writeFigure(work, offset, entry.getFloat64(at + 1, true), entry.getUint8(at + 9));
+      work.setUint32(NUMBERS, 1, true);
+    }
     return WORK_SLOT;
   }
 
@@ -143,10 +173,13 @@ export class Measures {
     const work = this.findBlock(WORK_SLOT);
     const wasNarrow = entry.getUint8(at) === STATE.narrow;
     if (!wasNarrow && !this.hasRoom()) return false;
-    if (this.slots > this.maxUnpacked && isNarrow(work, SUM) && isNarrow(work, MIN) && isNarrow(work, MAX)) {
+    const numbers = work.getUint32(NUMBERS, true);
+    const fitsNarrow =
+      numbers <= MAX_NARROW_NUMBERS && isNarrow(work, SUM) && isNarrow(work, MIN) && isNarrow(work, MAX);
+    if (this.slots > this.maxUnpacked && fitsNarrow) {
       if (!wasNarrow) entry.setUint32(at + 1, this.addNarrowSlot(), true);
       entry.setUint8(at, STATE.narrow);
-      this.copyNarrow(entry, at, storeFigure);
+      this.copyNarrow(entry, at, STORE);
       return true;
     }
     if (wasNarrow) this.outgrownSlots++;
@@ -158,19 +191,21 @@ export class Measures {
         work.getFloat64(offset, true),
         work.getUint8(offset + 8),
       );
+    this.findBlock(slot).setUint32(toSlotOffset(slot) + NUMBERS, numbers, true);
     entry.setUint8(at, STATE.inSlot);
     entry.setUint32(at + 1, slot, true);
     return true;
   }
 
-  private copyNarrow(entry: DataView, at: number, copy: CopyFigure): void {
+  private copyNarrow(entry: DataView, at: number, copy: NarrowCopy): void {
     const work = this.findBlock(WORK_SLOT);
     const slot = entry.getUint32(at + 1, true);
     const block = this.narrowBlocks[Math.floor(slot / BLOCK_SLOTS)] as DataView;
     const start = (slot % BLOCK_SLOTS) * NARROW_BYTES;
-    copy(work, SUM, entry, at + NARROW_SUM);
-    copy(work, MIN, block, start);
-    copy(work, MAX, block, start + NARROW_FIGURE_BYTES);
+    copy.figure(work, SUM, entry, at + NARROW_SUM);
+    copy.figure(work, MIN, block, start);
+    copy.figure(work, MAX, block, start + NARROW_FIGURE_BYTES);
+    copy.numbers(work, block, start + NARROW_NUMBERS);
   }
 
   private addSlot(): number {
@@ -230,7 +265,9 @@ export class Measures {
     const common = Math.max(scale, sumScale);
     const before = view.getFloat64(at + SUM, true) * (POWERS[common - sumScale] as number);
     const added = units * (POWERS[common - scale] as number);
-    if (Math.abs(before) + Math.abs(added) > Number.MAX_SAFE_INTEGER) return false;
+    const numbers = view.getUint32(at + NUMBERS, true);
+    if (Math.abs(before) + Math.abs(added) > Number.MAX_SAFE_INTEGER || numbers === MAX_SLOT_NUMBERS) return false;
+    view.setUint32(at + NUMBERS, numbers + 1, true);
     writeFigure(view, at + SUM, before + added, common);
     // Different numbers of up to 15 digits are different doubles, in the same order.
     const value = units / (POWERS[scale] as number);
@@ -242,25 +279,34 @@ export class Measures {
 
 const isSame = (one: Amount, other: Amount): boolean => one.units === other.units && one.scale === other.scale;
 
-const packAmounts = (amounts: readonly Amount[]): string =>
-  amounts.flatMap(({ units, scale }) => [units, scale]).join();
+const packTotals = ({ sum, min, max, numbers }: Totals): string =>
+  [...[sum, min, max].flatMap(({ units, scale }) => [units, scale]), numbers].join();
 
-function unpackAmounts(packed: string): Measure<Amount> {
+function unpackTotals(packed: string): Totals {
   const parts = packed.split(",");
   const read = (at: number) => new Amount(BigInt(parts[at] as string), Number(parts[at + 1]));
-  return { sum: read(0), min: read(2), max: read(4) };
+  return { sum: read(0), min: read(2), max: read(4), numbers: Number(parts[6]) };
 }
 
 const isNarrow = (work: DataView, at: number): boolean => Math.abs(work.getFloat64(at, true)) < 2 ** 31;
 
-type CopyFigure = (work: DataView, workAt: number, narrow: DataView, narrowAt: number) => void;
+/** One direction of copying between `WORK_SLOT` and a narrow slot. */
+interface NarrowCopy {
+  figure(work: DataView, workAt: number, narrow: DataView, narrowAt: number): void;
+  numbers(work: DataView, narrow: DataView, narrowAt: number): void;
+}
 
-const loadFigure: CopyFigure = (work, workAt, narrow, at) =>
-  writeFigure(work, workAt, narrow.getInt32(at, true), narrow.getUint8(at + 4));
+const LOAD: NarrowCopy = {
+  figure: (work, workAt, narrow, at) => writeFigure(work, workAt, narrow.getInt32(at, true), narrow.getUint8(at + 4)),
+  numbers: (work, narrow, at) => work.setUint32(NUMBERS, narrow.getUint8(at), true),
+};
 
-const storeFigure: CopyFigure = (work, workAt, narrow, at) => {
-  narrow.setInt32(at, work.getFloat64(workAt, true), true);
-  narrow.setUint8(at + 4, work.getUint8(workAt + 8));
+const STORE: NarrowCopy = {
+  figure(work, workAt, narrow, at) {
+    narrow.setInt32(at, work.getFloat64(workAt, true), true);
+    narrow.setUint8(at + 4, work.getUint8(workAt + 8));
+  },
+  numbers: (work, narrow, at) => narrow.setUint8(at, work.getUint32(NUMBERS, true)),
 };
 
 const fitsSlot = ({ units, scale }: Amount, limit: number): boolean =>

@@ -1,12 +1,14 @@
 import { utf8 } from "../../core/bytes";
 import {
   ENTRY_FACTS,
+  KEY_DELIMITER,
   KEY_FACTS,
   type SearchedItem,
   type SearchLiteral,
   type Undecided,
 } from "../../core/contract/search";
 import type { ValueType } from "../../core/expression/grammar";
+import { findKindPrefix } from "../../core/names/name-prefix";
 import { advise, count, type Text, text } from "../../core/text";
 import { type Decoded, Tagged } from "../../core/values/decoded";
 import { isNotJsonRow } from "../../core/values/not-json";
@@ -163,10 +165,21 @@ export function parseField(written: string): Field {
 const preferFact = (field: Field, name: string): Field => ({
   ...field,
   async read(item) {
-    const fact = item.isEntry || field.part === "key" ? item.facts.get(name) : undefined;
+    const fact = item.isEntry || field.part === "key" ? readFact(item, name) : undefined;
     return fact === undefined ? field.read(item) : { values: [fact] };
   },
 });
+
+function readFact({ facts, key }: SearchedItem, name: string): Decoded | undefined {
+  if (name !== "key.prefix") return facts.get(name);
+  const delimiter = facts.get(KEY_DELIMITER);
+  if (typeof delimiter !== "string" || !key) return undefined;
+  const written = utf8(key);
+  if (written !== undefined) return findKindPrefix(written, delimiter);
+  const binary = findKindPrefix(Buffer.from(key).toString("latin1"), Buffer.from(delimiter).toString("latin1"));
+  const prefix = key.slice(0, binary.length);
+  return utf8(prefix) ?? prefix;
+}
 
 const withTrimmedNames = (row: Decoded): Decoded =>
   row instanceof Map

@@ -1,4 +1,4 @@
-import { ENTRY_FACTS, type SearchedItem } from "../../core/contract/search";
+import { ENTRY_FACTS, KEY_DELIMITER, KEY_FACTS, type SearchedItem } from "../../core/contract/search";
 import { type Decoded, Tagged } from "../../core/values/decoded";
 import { isTextRow } from "../../core/values/number-format";
 import { readList } from "./members";
@@ -30,6 +30,7 @@ export async function seenFields(items: readonly SearchedItem[]): Promise<readon
   for (const item of items) {
     isPadded = isTextRow(item.shape);
     for (const fact of ENTRY_FACTS) if (item.isEntry && item.facts.has(fact)) names.add(fact);
+    for (const fact of KEY_FACTS) if (item.facts.has(fact === "key.prefix" ? KEY_DELIMITER : fact)) names.add(fact);
     for (const role of ["key", "value"] as const) if (item[role]) add(await item.decoded(role), role, 1);
     for (const { key } of item.headers.slice(0, MAX_NAMES)) names.add(`headers.${looseText(key)}`);
   }

@@ -8,11 +8,13 @@ import { type Text, text } from "../../core/text";
 import { nameOption } from "../../core/wording/advice";
 import { Counter } from "../../features/count/counter";
 import type { Group } from "../../features/count/groups";
+import { explainKeyFields } from "../../features/search/key-field-hints";
 import { type CountedPlace, countPlace } from "../count/count-place";
 import { keepCount, type PartialCount, takeCount } from "../count/paused-counts";
 import { listPlaces } from "../search/profile-places";
 import type { Query } from "../search/query";
 import { checkRangeOfRecord } from "../search/ranges";
+import { findLevels } from "../search/scope";
 import { type Call, chooseExport, listenForLimit, listenToRead } from "./call";
 import { apiCoverage, apiOrigin } from "./completeness";
 import { decideTrace } from "./decide-trace";
@@ -113,7 +115,9 @@ async function countQuery(call: Call, query: Query, input: CountInput, endsAt: n
     const { groups, total, distinct, gaps } = await (takeGroups
       ? counter.groups.stream(minCount, limit, (some) => takeGroups(some.map(exportGroup)), signal)
       : counter.groups.list(minCount, limit, signal));
-    const own = hint ?? counter.filter.explainAbsentFields?.(false);
+    const hasKeys = !input.entries && places.some((place) => findLevels(observer, place) === "keys");
+    const ofKeys = hasKeys ? explainKeyFields(counter.listUnseen()) : undefined;
+    const own = hint ?? ofKeys ?? counter.filter.explainAbsentFields?.(false);
     return {
       groups: groups.map(exportGroup),
       total,

@@ -10,6 +10,7 @@ import { globber, hasWildcard } from "../../core/names/matcher";
 import { type Text, text } from "../../core/text";
 import { nameOption } from "../../core/wording/advice";
 import { compileFilter } from "../../features/search/filter";
+import { explainKeyCondition } from "../../features/search/key-field-hints";
 import { explainWildcards } from "../../features/search/wildcards";
 import { listPlaces } from "../search/profile-places";
 import { allowsRows, type Query } from "../search/query";
@@ -87,9 +88,11 @@ export async function runQuery<Result extends ApiCompleteness>(
         : text("Nothing contains “{0}”, so it was taken as a pattern for keys.", wanted ?? ""),
       ...unused,
     );
+  const written = [expression ?? "", ...(where ?? []).map(({ field }) => `${field} =`)].join(" ");
   return addHints(
     render,
     result,
+    isEmpty && stores.length > 0 && !entries && explainKeyCondition(written),
     isEmpty && explainWildcards(literal.conditions),
     isEmpty && explainEmptyRange(input),
     // It is said whatever the data has, so it tells nothing about a masked value.

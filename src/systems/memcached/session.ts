@@ -181,7 +181,7 @@ export async function openSession(connection: Connection, context: SessionContex
       return (await items.lookAt(keys, signal)).map((item, at) => {
         if (item === "gone") return keyNotFound(keys[at] as Uint8Array);
         return item?.ttl !== undefined
-          ? { type: "string", ttlMs: item.ttl < 0 ? null : item.ttl }
+          ? { type: "string", ttlMs: item.ttl < 0 ? null : item.ttl, delimiter: delimiter() }
           : new Failure({
               code: "unsupported",
               what: NO_KEY_FACTS,

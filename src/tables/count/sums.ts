@@ -11,13 +11,14 @@ import { selectItems } from "./select-items";
 import { TimePrefilter } from "./time-prefilter";
 
 /**
- * Each code has a record of doubles: the scales in its sum as bits, its minimum and its maximum. Every row reads it, so
- * it is kept small for the processor's cache.
+ * Each code has a record of doubles: the scales in its sum as bits, its minimum, its maximum and the count of its
+ * numbers. Every row reads it, so it is kept small for the processor's cache.
  */
 const SCALES = 0;
 const MIN = 1;
 const MAX = 2;
-const RECORD = 3;
+const NUMBERS = 3;
+const RECORD = 4;
 /** The exact form of each minimum and maximum, as `Digits` has it, starts at `EXACT` times its index in the records. */
 const HIGH = 0;
 const LOW = 1;
@@ -133,7 +134,8 @@ export class Sums {
         exact[from * EXACT + LOW] as number,
         exact[from * EXACT + SCALE] as number,
       );
-    if (sum) groups.measureAll(handle, { sum, min: read(at + MIN), max: read(at + MAX) });
+    const numbers = records[at + NUMBERS] as number;
+    if (sum) groups.measureAll(handle, { sum, min: read(at + MIN), max: read(at + MAX), numbers });
   }
 
   /** Passes the leftovers to their groups, and starts anew. @param handles by code, up to the highest in use */
@@ -173,6 +175,7 @@ export class Sums {
     const belowMax = (records[at + MAX] as number) - double;
     if ((scales === 0 || aboveMin <= margin || belowMax <= margin) && !this.widen(at)) return false;
     records[at + SCALES] = scales | (1 << scale);
+    records[at + NUMBERS] = (records[at + NUMBERS] as number) + 1;
     const totals = this.totals[scale] ?? this.addScale(scale);
     totals[2 * code] = (totals[2 * code] as number) + digits.high;
     totals[2 * code + 1] = (totals[2 * code + 1] as number) + digits.low;
@@ -243,6 +246,7 @@ function addWithinRange(
     const low = (totals[2 * code + 1] as number) + units;
     const isWithin = double >= (records[at + MIN] as number) && double <= (records[at + MAX] as number);
     if (!isWithin || records[at + SCALES] !== scales || Math.abs(units) >= 1e15) return index;
+    records[at + NUMBERS] = (records[at + NUMBERS] as number) + 1;
     if (Math.abs(low) < MAX_LOW) totals[2 * code + 1] = low;
     else {
       const high = Math.trunc(low / LIMB);

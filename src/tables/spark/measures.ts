@@ -1,10 +1,11 @@
-// The exact sum, minimum and maximum of a field on Spark. They are those of `features/count/measures.ts`.
+// The exact sum, minimum and maximum of a field on Spark, and its mean. They are those of `features/count/measures.ts`.
 
 import type { SparkColumns, SparkExpression, SparkRow } from "../../core/contract/spark";
 import { text } from "../../core/text";
 import type { Decoded } from "../../core/values/decoded";
 import type { DecimalMark } from "../../core/values/number-format";
 import { Amount, parseAmount } from "../../features/count/amount";
+import { formatMean } from "../../features/count/mean";
 import type { Measure } from "../../features/count/measures";
 import { type Cell, type CellType, toComparable } from "./cell-types";
 import { and, call, cast, FALSE, isNot, isNotNull, isNull, literal, matches, member, or, when } from "./expressions";
@@ -66,6 +67,7 @@ export function planMeasure(
     ...Object.fromEntries(sums.map(({ value }, at) => [`sum${at}`, call("sum", value)])),
     // A sum that overflows is null, like that of no values.
     ...Object.fromEntries(sums.map(({ value }, at) => [`added${at}`, call("count", value)])),
+    ...(sums.length > 0 && { numbers: call("count", ordered.value) }),
     min: call("min", ordered.value),
     max: call("max", ordered.value),
     ...(scale && { minScale: call("min", scale), maxScale: call("max", scale) }),
@@ -83,20 +85,23 @@ export function planMeasure(
       new Amount(0n, 0),
     );
     const [least, most] = [min, max].map((value) => parseAmount(value ?? null) ?? sum) as [Amount, Amount];
+    const numbers = Number(group.numbers);
     if (cell.type.kind === "decimal" || cell.type.kind === "integer")
-      return { sum: `${sum}`, min: `${least}`, max: `${most}` };
+      return { sum: `${sum}`, min: `${least}`, max: `${most}`, mean: formatMean(sum, numbers) };
     const [shortest, longest] = scale
       ? [group.minScale, group.maxScale].map(Number)
       : [0, Math.max(least.scale, most.scale)];
-    return { sum: formatAmount(sum, longest), min: formatAmount(least, shortest), max: formatAmount(most, shortest) };
+    const total = rescale(sum, longest);
+    const mean = formatMean(total, numbers);
+    return { sum: `${total}`, min: `${rescale(least, shortest)}`, max: `${rescale(most, shortest)}`, mean };
   };
   const plainSum = sums.length > 1 ? cast(ordered.value, TEXT_DECIMAL) : sums[0]?.value;
   return { figures, plainSum, isNoNumber, isOdd: and(isOdd, isNot(isTime)), isTime, read };
 }
 
 /** An amount with at least this many digits in its fraction, and no further zeros. */
-const formatAmount = (amount: Amount, scale = 0): string =>
-  `${(parseAmount(amount.normalized()) ?? amount).plus(new Amount(0n, scale))}`;
+const rescale = (amount: Amount, scale = 0): Amount =>
+  (parseAmount(amount.normalized()) ?? amount).plus(new Amount(0n, scale));
 
 function readNumbers(name: string, cell: Cell, decimal: DecimalMark | undefined): Numbers {
   const { value, type } = cell;

@@ -59,6 +59,7 @@ const FUNCTIONS = new Set([
   "monotonically_increasing_id",
   "count",
   "sum",
+  "avg",
   "min",
   "max",
 ]);
@@ -106,6 +107,7 @@ function planGroups(
     count: call("count", 1),
     ...(measured?.plainSum && { sum: call("sum", measured.plainSum) }),
     ...(min && max && { min, max }),
+    ...(measured?.plainSum && { mean: call("avg", measured.plainSum) }),
     ...(earliest && latest && { earliest, latest }),
   };
   const keys = Object.fromEntries(

@@ -3,6 +3,7 @@ import type { Decoded } from "../../core/values/decoded";
 import { formatValue } from "../../core/values/format-value";
 import { GroupKey, identifyGroup } from "../../features/count/group-key";
 import type { Group, GroupList, Groups } from "../../features/count/groups";
+import { shortenMean } from "../../features/count/mean";
 import type { GroupRow } from "../../webview/shared/count";
 
 /** Max groups that are listed while a count reads, and when it is at rest. */
@@ -96,12 +97,13 @@ export function* buildGroupRows(groups: readonly Group[]): Generator<void, reado
     groups.some(({ values }) => values[at] !== null && typeof values[at] !== "string"),
   );
   const rows: GroupRow[] = [];
-  for (const { values, count, sum = "", min, max = "" } of groups) {
+  for (const group of groups) {
+    const { values, count, sum = "", min, max = "" } = group;
     rows.push({
       id: identifyGroup(values, key) ?? `${rows.length}`,
       values: values.map((value, at) => formatGroupValue(value, isMixed?.[at] === true)),
       count,
-      ...(min !== undefined && { figures: [sum, min, max] }),
+      ...(min !== undefined && { figures: [sum, min, max, shortenMean(group) ?? ""] }),
     });
     yield;
   }

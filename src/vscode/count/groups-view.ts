@@ -75,7 +75,7 @@ export function exportGroups(snapshot: CountSnapshot, ids: readonly string[], co
   const { by, measure, listed } = snapshot;
   const { groups = [], rows = [], total = 0, gaps = [] } = listed ?? {};
   const wanted = new Set(ids);
-  const figures = measure === undefined ? [] : (["sum", "min", "max"] as const);
+  const figures = measure === undefined ? [] : (["sum", "min", "max", "mean"] as const);
   // A counted column may be named "count" itself.
   const free = (name: string): string => (by.includes(name) ? free(`_${name}`) : name);
   const header = [...by, ...["count", "share", ...figures].map(free)];

@@ -5,7 +5,7 @@ import { figure, translate } from "./text";
 export interface CountChoices {
   /** the fields or columns whose values make a group */
   readonly by: readonly string[];
-  /** the field or column of sum, min and max */
+  /** the field or column of sum, min, max and mean */
   readonly measure?: string;
   readonly onlyDuplicates: boolean;
   /** the group whose rows are shown instead of the groups */
@@ -18,7 +18,7 @@ export interface GroupRow {
   /** each in one line */
   readonly values: readonly (string | null)[];
   readonly count: number;
-  /** sum, min and max; absent if the group has no number */
+  /** sum, min, max and mean; absent if the group has no number */
   readonly figures?: readonly string[];
 }
 
@@ -47,7 +47,7 @@ export const COUNT_WORDS = {
   alsoByColumn: translate("Also Count by This Column"),
   countBy: translate("Count by"),
   andBy: translate("And by (optional)"),
-  measure: translate("Sum, min and max of (optional)"),
+  measure: translate("Sum, min, max and mean of (optional)"),
   countedBy: translate("Count by {0}"),
   measured: translate("Sum of {0}"),
   removeChip: translate("Remove “{0}”"),
@@ -57,6 +57,7 @@ export const COUNT_WORDS = {
   share: translate("Share"),
   min: translate("Min"),
   max: translate("Max"),
+  mean: translate("Mean"),
 };
 export type CountWords = Readonly<Record<keyof typeof COUNT_WORDS, string>>;
 
@@ -76,7 +77,7 @@ export function formatShare(part: number, format: Intl.NumberFormat): string {
   return part < 1 && part > 0.999 ? `> ${format.format(0.999)}` : format.format(part);
 }
 
-/** Sum, min and max with thousands separators and all their digits. Without a sum, min and max are no numbers. */
+/** The figures with thousands separators and all their digits. Without a sum, min and max are no numbers. */
 export function formatFigures({ figures }: GroupRow, locale: string): readonly string[] | undefined {
   if (!figures?.[0]) return figures;
   const decimalMark = figure(0.5, locale).charAt(1);

@@ -29,7 +29,7 @@ export function GroupTable({ view, words, locale, opened, onOpen, onCopy }: Grou
   const [activeId, setActiveId] = useState(opened.current);
   const { drawn, page, reveal } = useScroller({ scroller, body, count: groups.length, header: ROW_HEIGHT });
   const percent = useMemo(() => new Intl.NumberFormat(locale, PERCENT), [locale]);
-  const figureTitles = measure === undefined ? [] : [fill(words.measured, measure), words.min, words.max];
+  const figureTitles = measure === undefined ? [] : [fill(words.measured, measure), words.min, words.max, words.mean];
   const titles = [...by, words.count, ...figureTitles];
   const needed = useMemo(() => measureColumns(view, titles), [view]);
   const sizes = useColumnSizes("groups");
@@ -184,7 +184,7 @@ const PERCENT = { style: "percent", minimumFractionDigits: 1, maximumFractionDig
 const listTexts = (group: GroupRow, { measure }: GroupsView, locale: string): readonly (string | null)[] => [
   ...group.values,
   figure(group.count, locale),
-  ...(measure === undefined ? [] : (formatFigures(group, locale) ?? ["–", "–", "–"])),
+  ...(measure === undefined ? [] : (formatFigures(group, locale) ?? ["–", "–", "–", "–"])),
 ];
 
 /** The pixels that each column needs. Figures get room for their separators, without the cost of formatting every group. */

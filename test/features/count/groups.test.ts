@@ -5,6 +5,7 @@ import * as fc from "fast-check";
 import { Decimal, type Decoded } from "../../../src/core/values/decoded";
 import { identifyGroup } from "../../../src/features/count/group-key";
 import { Groups } from "../../../src/features/count/groups";
+import { shortenMean } from "../../../src/features/count/mean";
 import { NEVER, say } from "../../support/session";
 
 async function countAll(values: readonly Decoded[], groups = new Groups(false), minCount = 1, limit = 1_000) {
@@ -17,7 +18,11 @@ async function measureAll(values: readonly Decoded[]) {
   const groups = new Groups(true);
   for (const value of values) groups.measure(groups.add([]), value);
   const { groups: [group] = [], gaps } = await groups.list(1, 1, NEVER);
-  return { figures: [group?.sum, group?.min, group?.max], why: gaps.map(({ why }) => say(why)).join() };
+  return {
+    figures: [group?.sum, group?.min, group?.max],
+    mean: group?.mean,
+    why: gaps.map(({ why }) => say(why)).join(),
+  };
 }
 
 describe("groups", () => {
@@ -150,6 +155,41 @@ describe("the measure of a group", () => {
       assert.deepEqual(figures, [write(sum, scale), min.text, max.text]);
     });
     await fc.assert(property, { seed: 36, numRuns: 300 });
+  });
+
+  it("has the mean of its numbers, whatever form they are kept in", async () => {
+    const cents = fc.oneof(fc.integer({ min: 0, max: 999 }), fc.nat(), fc.maxSafeNat());
+    const items = fc.array(fc.option(cents), { minLength: 1, maxLength: 600, size: "max" });
+    const property = fc.property(items, fc.constantFrom(0, 1_000), async (all, maxUnpacked) => {
+      const groups = new Groups(true, undefined, maxUnpacked);
+      // Small numbers stay in a narrow slot until there are too many of them.
+      const values = all.length % 2 ? all : all.map((one) => one && one % 1_000);
+      for (const one of values) groups.measure(groups.add([]), one === null ? null : new Decimal(`${one}e-2`));
+      const numbers = values.filter((one) => one !== null);
+      const mean = (await groups.list(1, 1, NEVER)).groups[0]?.mean;
+      if (!numbers.length) return assert.equal(mean, undefined);
+      const expected = Number(numbers.reduce((sum, one) => sum + BigInt(one), 0n)) / 100 / numbers.length;
+      assert.ok(Math.abs(Number(mean) - expected) <= expected * 1e-14, `${mean} is not ${expected}`);
+    });
+    await fc.assert(property, { seed: 132, numRuns: 100 });
+  });
+
+  it("writes a mean with 15 digits, and a shorter one for tables", async () => {
+    const means = await Promise.all(
+      [
+        [1, 0, 0],
+        [-2, 0, 0],
+        ["1.50", [2, 4], null],
+        [0, 0],
+      ].map(measureAll),
+    );
+    assert.deepEqual(
+      means.map(({ mean }) => mean),
+      ["0.333333333333333", "-0.666666666666667", "2.50", "0"],
+    );
+    assert.equal(shortenMean({ sum: "1391029", mean: "16759.3855421687" }), "16759.39");
+    assert.equal(shortenMean({ sum: "1", mean: "0.00000123456" }), "0.00000123");
+    assert.equal(shortenMean({ sum: "3700", mean: "1850" }), "1850.00");
   });
 
   it("adds doubles by the digits that they are shown with", async () => {

@@ -248,7 +248,9 @@ describeMongodb("many documents in a real MongoDB", () => {
         const before = await looked();
         const { groups, coverage } = await count("mongodb/large/many", { measure: "_id" });
         const sum = `${(COUNT * (COUNT - 1)) / 2}`;
-        assert.deepEqual(groups, [{ values: [], count: COUNT, sum, min: "0", max: `${COUNT - 1}` }]);
+        assert.deepEqual(groups, [
+          { values: [], count: COUNT, sum, min: "0", max: `${COUNT - 1}`, mean: `${(COUNT - 1) / 2}` },
+        ]);
         assert.equal(coverage.read, COUNT);
         // The server counts each document and its index entry, which is read once more to find the end of a range.
         assert.ok((await looked()) - before < 3.1 * COUNT);

@@ -96,7 +96,7 @@ describe("a query that is copied as PySpark", () => {
     assert.deepEqual(lines.slice(lines.indexOf('.load("hdfs://nn:8020/t")') + 1, -3), [
       '.where((F.col("total") > F.lit("300").cast("decimal(10,2)")) & (F.col("city") == "Oslo"))',
       '.groupBy(F.col("city"))',
-      '.agg(F.count(F.lit(1)).alias("count"), F.sum(F.col("total")).alias("sum"), F.min(F.col("total")).alias("min"), F.max(F.col("total")).alias("max"))',
+      '.agg(F.count(F.lit(1)).alias("count"), F.sum(F.col("total")).alias("sum"), F.min(F.col("total")).alias("min"), F.max(F.col("total")).alias("max"), F.avg(F.col("total")).alias("mean"))',
       '.where(F.col("count") >= 2)',
       '.orderBy(F.col("count").desc_nulls_last())',
     ]);

@@ -3,6 +3,7 @@ import type { Constraint } from "../../../core/contract/constraint";
 import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { DocumentPart } from "../../../core/contract/document";
 import type { SearchedItem, SearchFilter, SearchRequest, SearchSink, TableResult } from "../../../core/contract/search";
+import { KEY_DELIMITER } from "../../../core/contract/search";
 import type { Node, Page } from "../../../core/contract/system";
 import type { Failure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
@@ -125,14 +126,17 @@ export interface KeyFacts {
   readonly ttlMs: number | null;
   /** Its memory in bytes. */
   readonly size?: number;
+  /** What separates the levels of its name. It is empty if names have none. */
+  readonly delimiter: string;
 }
 
 /** An unknown fact is left out. */
-export function toItemFacts({ type, ttlMs, size }: Partial<KeyFacts>): SearchedItem["facts"] {
+export function toItemFacts({ type, ttlMs, size, delimiter }: Partial<KeyFacts>): SearchedItem["facts"] {
   const facts = new Map<string, Decoded>();
   if (type !== undefined) facts.set("key.type", type);
   if (ttlMs !== undefined)
     facts.set("key.ttl", ttlMs === null ? null : Math.round(ttlMs / 1_000)).set("key.expires", ttlMs !== null);
   if (size !== undefined) facts.set("key.size", size);
+  if (delimiter !== undefined) facts.set(KEY_DELIMITER, delimiter);
   return facts;
 }

@@ -67,12 +67,13 @@ export function keySource(
       const sizes = withSize ? (await bulk.send(MEASURE_MEMORY, names)).list : undefined;
       const { list: types } = await bulk.send(["TYPE"], names);
       const { list: ttls } = await bulk.send(["PTTL"], names);
+      const delimiter = tree.delimiter().toString();
       return keys.map((key, at) => {
         const [type, ttl] = [types.at(at).toString(), ttls.at(at).toString()];
         if (type === "none" || ttl === "-2") return keyNotFound(key);
         if (sizes?.size(at) === 0) return new Failure({ code: "unsupported", what: NO_SIZE });
-        if (type && ttl)
-          return { type, ttlMs: ttl === "-1" ? null : Number(ttl), size: sizes && Number(sizes.at(at).toString()) };
+        const size = sizes && Number(sizes.at(at).toString());
+        if (type && ttl) return { type, ttlMs: ttl === "-1" ? null : Number(ttl), size, delimiter };
         return new Failure({ code: "unsupported", what: NO_KEY_FACTS });
       });
     },

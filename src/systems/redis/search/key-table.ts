@@ -80,12 +80,13 @@ export function withKeyTable(walk: SearchSource, parts: KeyTableParts): SearchSo
   async function completeHits(db: number, hits: readonly SearchHit[], mayRead: boolean, signal: AbortSignal) {
     const names = hits.map(({ item }) => Buffer.from(item.key ?? []));
     const summaries = await tree.summaries.read(tree.scanRoute(db), db, names, ["type", "ttl", "memory"], signal);
+    const delimiter = tree.delimiter().toString();
     const rows = hits.flatMap((hit, at): KeyRow[] => {
       const [name, summary] = [names[at] as Buffer, summaries[at]];
       const { type = "", ttl, memory } = !summary || isFailure(summary) ? {} : summary;
       if (type === "none") return [];
       const size = memory === undefined ? undefined : Number(memory);
-      const current = toItemFacts({ type: type || undefined, ttlMs: ttl === -1 ? null : ttl, size });
+      const current = toItemFacts({ type: type || undefined, ttlMs: ttl === -1 ? null : ttl, size, delimiter });
       const facts = new Map([...hit.item.facts, ...current]);
       if (hit.item.value && hit.item instanceof NamedItem)
         return [{ name, type, facts, hit: { ...hit, item: hit.item.withFacts(facts) } }];

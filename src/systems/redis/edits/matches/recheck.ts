@@ -45,6 +45,7 @@ export async function recheckKey(
       type,
       ttlMs: ttl === -1 ? null : ttl,
       size: size === undefined ? undefined : numberIn(size),
+      delimiter: Buffer.from(context.delimiter).toString(),
     });
   }
   const hits: SearchHit[] = [];

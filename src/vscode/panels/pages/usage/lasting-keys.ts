@@ -1,5 +1,5 @@
 import { type Address, segmentBytes } from "../../../../core/address";
-import { NEVER_EXPIRES } from "../../../../features/search/key-ttl-hint";
+import { NEVER_EXPIRES } from "../../../../features/search/key-field-hints";
 import { EXPIRY } from "../../../../features/usage/usage-table";
 import { namespaceAt } from "../../../../systems/kit/names/name-address";
 import type { InitialChoices } from "../../frame/kind";

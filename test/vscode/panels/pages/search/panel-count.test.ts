@@ -180,9 +180,20 @@ describe("listed groups", () => {
     );
     const ids = rows.slice(0, 2).map(({ id }) => id);
     const exported = exportGroups(snapshot, ids, coverageOf(4));
-    assert.equal(csv(exported).text, "count,_count,share,sum,min,max\r\n5,2,0.5,0.10,0.10,0.10\r\n5,1,0.25,,,\r\n");
+    assert.equal(
+      csv(exported).text,
+      "count,_count,share,sum,min,max,mean\r\n5,2,0.5,0.10,0.10,0.10,0.10\r\n5,1,0.25,,,,\r\n",
+    );
     const [, second = ""] = exported.jsonLines?.().split("\n") ?? [];
-    assert.deepEqual(JSON.parse(second), { count: "5", _count: 1, share: 0.25, sum: null, min: null, max: null });
+    assert.deepEqual(JSON.parse(second), {
+      count: "5",
+      _count: 1,
+      share: 0.25,
+      sum: null,
+      min: null,
+      max: null,
+      mean: null,
+    });
   });
 
   it("keep null and the empty text apart in CSV", async () => {

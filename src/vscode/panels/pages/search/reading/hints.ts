@@ -1,5 +1,5 @@
 import type { Text } from "../../../../../core/text";
-import { explainKeyTtl } from "../../../../../features/search/key-ttl-hint";
+import { explainKeyCondition, explainKeyFields } from "../../../../../features/search/key-field-hints";
 import type { SearchPlan } from "../../../../../features/search/running-search";
 import { explainWildcards } from "../../../../../features/search/wildcards";
 import { buildRangeHint } from "../../../../../observer/search/ranges";
@@ -19,7 +19,8 @@ export function findHint(
 ): Text | undefined {
   const isEmpty = !isSearching && !hits.length && !count?.listed?.total;
   const hasKeys = places.some(({ address }) => findUnit(sessions, [address]) === "keys");
-  const ttl = isEmpty && hasKeys ? explainKeyTtl(query.conditions.join(" ")) : undefined;
+  const tested = isEmpty && hasKeys ? explainKeyCondition(query.conditions.join(" ")) : undefined;
+  const counted = hasKeys && count?.listed ? explainKeyFields(listEmptyFields(count)) : undefined;
   // Whoever stops a count that has only the group null needs the hint, too.
   const absent =
     isSearching && count?.state !== "partial" ? undefined : plan.filter.explainAbsentFields?.(hits.length > 0);
@@ -28,5 +29,15 @@ export function findHint(
   const wildcards = isEmpty ? explainWildcards(conditions) : undefined;
   const withHits = places.filter((place) => place.hits.length).map(({ address }) => address);
   const entries = withHits.every((address) => findSearchOffer(sessions, address)?.hasEntries?.(address));
-  return ttl ?? absent ?? wildcards ?? buildRangeHint(sessions, withHits, { ...plan, entries });
+  return tested ?? counted ?? absent ?? wildcards ?? buildRangeHint(sessions, withHits, { ...plan, entries });
+}
+
+/** The counted fields that have no value in any listed group. */
+function listEmptyFields({ by, measure, listed }: NonNullable<PlacesSnapshot["count"]>): readonly string[] {
+  const groups = listed?.groups ?? [];
+  const isMeasured = groups.some(({ min }) => min !== undefined);
+  return [
+    ...by.filter((_, at) => groups.every(({ values }) => values[at] === null)),
+    ...(measure === undefined || isMeasured ? [] : [measure]),
+  ];
 }
