@@ -277,7 +277,7 @@ function menus(): Record<string, Entry[]> {
         command: `${ID}.${id}`,
         when: `${anyDocument} || ${asTable}`,
       })),
-      { command: `${ID}.compare`, when: `${ID}.hasConnections` },
+      { command: `${ID}.compare`, when: `${ID}.hasConnections || ${asTable}` },
       ...Object.entries(SEARCH_JOBS).map(([id, own]) => ({
         command: `${ID}.${id}`,
         when: own.map((system) => `${ID}.${system}.shown`).join(" || "),
@@ -380,6 +380,7 @@ function menus(): Record<string, Entry[]> {
     ],
     "editor/title/context": [
       item("revealInView", readable, "1_cluster@1"),
+      item("compare", dataFile, "1_cluster@2"),
       item("selectForCompare", dataFile, "1_cluster@2"),
       item("compareWithSelected", `${dataFile} && ${ID}.compareFrom`, "1_cluster@3"),
     ],

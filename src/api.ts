@@ -86,6 +86,12 @@ export interface ClusterObserverApi<Link = Uri> {
    * is not seen. Each call without a cursor compares again.
    */
   changes(id: string, options?: ChangesOptions): Promise<ApiChanges<Link>>;
+
+  /**
+   * Lists how `a` and `b` differ: two topics, Kafka connections, tables, collections, streams, prefixes, Redis databases
+   * or single items. Of fields, it leaves out what chance explains. `compared` says what it has looked at.
+   */
+  compare(a: Link, b: Link, options?: CompareOptions): Promise<ApiComparison<Link>>;
 }
 
 /** Every result has these members. On an array they are not enumerable. */
@@ -1131,4 +1137,73 @@ export interface ApiWaiter {
   readonly id: string;
   /** When the waiter loses its position in the queue, in milliseconds since 1970 by the server's clock. */
   readonly deadline?: number;
+}
+
+/** The condition and the range select the records, entries or rows of both sides. */
+export interface CompareOptions extends Pick<SearchOptions, "expression" | "timeZone" | "from" | "to" | "signal"> {
+  /** True to read values even where that leaves a trace. Otherwise, keys are compared only by name and type there. */
+  readonly allowTrace?: boolean;
+  /** The most differences to list. The default is 500. */
+  readonly limit?: number;
+}
+
+export interface ApiComparison<Link = Uri> extends ApiCompleteness {
+  /** The largest first, by the share of the data that they affect. */
+  readonly differences: readonly ApiComparedDifference<Link>[];
+  /** The number of all differences, including those beyond `limit`. */
+  readonly total: number;
+  /** Sentences that say what was compared, and what was left out. */
+  readonly compared: readonly string[];
+  readonly coverage: ApiCoverage;
+  readonly hint?: string;
+}
+
+export interface ApiComparedDifference<Link = Uri> {
+  readonly kind: "setting" | "field" | "item" | "total";
+  /** The name of a setting, key or topic, the path of a field, or "rows". Among topics, a setting is `topic/name`. */
+  readonly path: string;
+  /**
+   * What differs, and what the `value` of a side then is.
+   * - "onlyInA", "onlyInB": The other side lacks it. A field of a set has the share of its items, from 0 to 1.
+   * - "value": The value of a setting, or of a single item's field. A key has `fields` instead.
+   * - "type": The type of a key, or a field's number of items for each type.
+   * - "count", "distinct": The number of rows, or of a field's different values.
+   * - "present", "nulls", "share": The share of the items with the field, with null, or with one value.
+   * - "valuesOnlyInA", "valuesOnlyInB": Up to 20 of those values.
+   * - "range": `{ min, max, mean }`.
+   */
+  readonly aspect:
+    | "onlyInA"
+    | "onlyInB"
+    | "value"
+    | "type"
+    | "count"
+    | "distinct"
+    | "present"
+    | "nulls"
+    | "share"
+    | "valuesOnlyInA"
+    | "valuesOnlyInB"
+    | "range";
+  /** The difference in one line, such as "nulls: 1% in A, 20% in B". */
+  readonly text: string;
+  /** A side is absent if it lacks the setting, field or item. */
+  readonly a?: ApiComparedSide<Link>;
+  readonly b?: ApiComparedSide<Link>;
+  /** Up to 20 fields in which the values of a key differ. A long value is cut. */
+  readonly fields?: readonly {
+    readonly path: string;
+    readonly a?: unknown;
+    readonly b?: unknown;
+    readonly masked?: true;
+  }[];
+  /** It is set if an agent may not see the values that differ. */
+  readonly masked?: true;
+}
+
+export interface ApiComparedSide<Link = Uri> {
+  readonly value?: unknown;
+  /** The item, or the place at which `search` finds the rows with `expression`. */
+  readonly uri?: Link;
+  readonly expression?: string;
 }

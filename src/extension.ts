@@ -10,6 +10,7 @@ import { AgentAccess } from "./vscode/agents/agent-access";
 import { registerBaselines } from "./vscode/baselines/baseline-loader";
 import { register } from "./vscode/command-kit/command";
 import { goToCommands, show } from "./vscode/command-kit/go-to";
+import { compareCommands } from "./vscode/commands/compare-commands";
 import { decodeCommands } from "./vscode/commands/decode-commands";
 import { documentCommands } from "./vscode/commands/document-commands";
 import { editCommands, FileDrop } from "./vscode/commands/edit-commands";
@@ -145,6 +146,7 @@ function start(context: ExtensionContext): ClusterObserverApi {
       ...rowCommands(sidebar, services),
       ...troubleCommands(services, features),
       ...documentCommands(sidebar, services, reports),
+      ...compareCommands(services, features),
       ...decodeCommands(services),
       ...favoriteCommands({ services, favorites, features, reveal }),
       ...goToCommands(sidebar, services, context.workspaceState),

@@ -84,6 +84,7 @@ async function answer(
   const pager = getOrCreate(pagers, observer.profiles.all, () => new Pager());
   const run: RunQuery = ({ input: { address: given, ...options } }, ownCursor) => {
     const address = tool === "changes" ? undefined : checkAddress(observer, tool, given);
+    if (tool === "compare") checkAddress(observer, tool, options.other, "other");
     return REPORTS[tool]({
       address,
       // What prepares the first page of a list would shift the following ones.
@@ -137,11 +138,11 @@ function refuseRounded(name: string, value: unknown): unknown {
 }
 
 /** The message does not repeat the address, since a connection string may contain a password. */
-function checkAddress(observer: Observer, tool: ToolName, address: unknown): string | undefined {
+function checkAddress(observer: Observer, tool: ToolName, address: unknown, name = "address"): string | undefined {
   if (address === undefined && tool === "list") return undefined;
   if (typeof address !== "string" || !address.startsWith(`${SCHEME}://`))
     throw new InvalidOption(
-      `address must begin with ${SCHEME}://, as those from list do. Connection strings and local files are not allowed`,
+      `${name} must begin with ${SCHEME}://, as those from list do. Connection strings and local files are not allowed`,
     );
   if (!isProfileLink(address)) return address;
   admitAgent(observer, resolveLink(address, "profile", AGENT).profile);

@@ -11,7 +11,7 @@ const MAX_CHARACTERS = 32_000_000;
 
 const DEFAULT_ROWS = 20;
 /** The lines that `limit` counts. The others, such as totals, gaps and findings, explain them. */
-const ROW = /^(connection|parent|item|row|hit|group|jobQueue|job|lock|quorum|balance|partition|pending) /;
+const ROW = /^(connection|parent|item|row|hit|group|jobQueue|job|lock|quorum|balance|partition|pending|difference) /;
 /** The groups of `changes` summarize its rows. */
 const CHANGE = /^(added|changed|deleted) /;
 

@@ -36,7 +36,7 @@ const MAX_LEADING_GROUPS = 20;
 const MAX_CHANGE_LENGTH = 2_000;
 /** The points of all curves of `lag`, which fill about half of an answer. */
 const MAX_POINTS = 120;
-/** The groups of a count that the pages of its answer lead to. */
+/** The groups of a count, or the differences, that the pages of its answer lead to. */
 const MAX_GROUPS = 10_000;
 /** How long `list` continues a scan for names before it answers with those that it has. */
 const MAX_SCAN_MS = 5_000;
@@ -136,6 +136,10 @@ export const REPORTS: Readonly<Record<ToolName, (call: ToolCall) => Promise<Repo
     return { ...report, advice: "Run the program, then call changes with this id." };
   },
   changes,
+  async compare({ run, options }) {
+    const { differences, ...result } = await run("compare", { ...options, limit: MAX_GROUPS });
+    return buildReport(result, toLines("difference", differences));
+  },
 };
 
 const toLines = (label: string, items: readonly unknown[]): readonly string[] =>

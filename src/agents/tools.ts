@@ -46,6 +46,9 @@ const DESCRIPTIONS: Readonly<Record<ToolName, string>> = {
   changes:
     "What was added, changed or deleted since a mark (its id, or the marked address), likely bugs, and how it differs from the previous mark's run. " +
     "within: only below this address. brief: only the differing fields of values. ended: the program has exited.",
+  compare:
+    "Only the differences between address (A) and other (B), largest first: settings and fields of two topics, " +
+    "tables or streams, keys of two prefixes, topics of two Kafka connections, or two values. Says if a masked value differs.",
 };
 
 /** Options whose derived schema would be long. The operation validates their members. */
@@ -54,6 +57,7 @@ const SHORT_SCHEMAS: Readonly<Record<string, JsonSchema>> = {
   to: { type: "string" },
   since: { type: "string" },
   key: { type: "string" },
+  other: { type: "string" },
   where: { type: "array", items: { type: "object", description: "{field, equals} or {field, contains}" } },
 };
 

@@ -19,6 +19,8 @@ import { UsageError } from "./usage-error";
 export interface Invocation {
   readonly command: CommandName;
   readonly address?: string;
+  /** the second address of `compare` */
+  readonly other?: string;
   /** the options of its operations; `limit` is infinite for "all" */
   readonly options: Readonly<Record<string, unknown>>;
   readonly format: "table" | "json" | "jsonl";
@@ -81,7 +83,14 @@ const OWN_FLAGS: Readonly<Record<string, FlagType>> = {
 };
 
 /** Options that refer to the state of a process: its marks, its comparisons and its cache. */
-const WITHOUT_FLAG = ["changes.id", "changes.cursor", "changes.within", "changes.ended", "list.refresh"];
+const WITHOUT_FLAG = [
+  "changes.id",
+  "changes.cursor",
+  "changes.within",
+  "changes.ended",
+  "list.refresh",
+  "compare.other",
+];
 
 export const toFlag = (option: string): string => `--${option.replace(/[A-Z]/g, "-$&").toLowerCase()}`;
 
@@ -149,6 +158,7 @@ export function parseArguments(args: readonly string[], now: number = Date.now()
   return {
     command,
     address: operands[0],
+    ...(command === "compare" && { other: operands[1] }),
     options,
     format: parsed.json ? "json" : parsed.jsonl ? "jsonl" : "table",
     isRaw: parsed.raw === true,
@@ -232,7 +242,7 @@ function unknownFlag(command: CommandName, typed: string, shown: string): UsageE
 function checkOptions(operation: OperationName, options: Invocation["options"]): void {
   try {
     const limit = options.limit === Number.POSITIVE_INFINITY ? undefined : options.limit;
-    parseInput(OPERATIONS[operation].input, { ...options, limit, id: "" });
+    parseInput(OPERATIONS[operation].input, { ...options, limit, id: "", other: "" });
   } catch (error) {
     throw error instanceof InvalidOption ? new UsageError(`${error.message.replace(/^[\w.]+/, toFlag)}.`) : error;
   }
@@ -294,6 +304,9 @@ function checkOperands(
       throw new UsageError(
         `import writes only to a profile with "access": "edit", never to a connection string. ${example}`,
       );
+  } else if (command === "compare") {
+    if (operands.length !== 2 || !operands.every((one) => one.trim()))
+      throw new UsageError(`compare takes two addresses. Put a pattern in quotes. ${example}`);
   } else if (command === "changes" && !program[0]) throw new UsageError(`changes needs a command after --. ${example}`);
   else if (operands.length > 1)
     throw new UsageError(

@@ -232,6 +232,27 @@ const TABLE = {
       "changes redis://localhost/2 --allow-trace --baseline checkout.baseline.yaml --update-baseline -- npm test",
     ],
   },
+  compare: {
+    operations: ["compare"],
+    operands: "A B",
+    summary: "List how two topics, tables, prefixes, connections or items differ",
+    flags: {
+      check: "exit with 4 if there is a difference",
+      "expression EXPR": "only the records or rows that match, such as 'value.total > 100'",
+      "from POSITION": `of topics and streams: ${CONDITIONS["from POSITION"]}`,
+      "to POSITION": CONDITIONS["to POSITION"],
+      "time-zone ZONE": CONDITIONS["time-zone ZONE"],
+      ...TRACE,
+      "limit N|all": "max differences; default 500, and all with --jsonl",
+      ...COMMON,
+    },
+    examples: [
+      "compare kafka://staging:9092/orders kafka://localhost:9092/orders --from 1h",
+      "compare orders/dt=2026-03-03 orders/dt=2026-03-04 --check",
+      "compare 'redis://localhost/3/driver:*' 'redis://localhost/4/driver:*' --allow-trace",
+      "compare cluster://staging/kafka cluster://prod/kafka --profiles profiles.json --check",
+    ],
+  },
   export: {
     operations: ["search"],
     operands: "ADDRESS",

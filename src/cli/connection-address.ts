@@ -13,6 +13,8 @@ import { UsageError } from "./usage-error";
 
 /** The name and ID of the profile that holds the connection. */
 export const COMMAND_LINE_PROFILE = "command-line";
+/** The same for the second address of a comparison. */
+export const OTHER_PROFILE = "command-line-b";
 
 export interface ConnectionAddress {
   readonly found: FoundConnection;
@@ -32,7 +34,11 @@ const hasOwnPath = ({ scheme }: LooseUrl): boolean =>
   /^(https?|)$/.test(scheme) || ALL_RULES.some(({ ownPathSchemes }) => ownPathSchemes?.test(scheme));
 
 /** Undefined if the input is not a connection string. No error repeats it, since it may have a password. */
-export function parseConnectionAddress(input: string, systemFlag?: string): ConnectionAddress | undefined {
+export function parseConnectionAddress(
+  input: string,
+  systemFlag?: string,
+  profile = COMMAND_LINE_PROFILE,
+): ConnectionAddress | undefined {
   if (systemFlag !== undefined && !SYSTEM_IDS.includes(systemFlag))
     throw new UsageError(`--system must be one of ${SYSTEM_IDS.join(", ")}.`);
   const [, before, named = systemFlag, suffix, part] = PLACE_SUFFIX.exec(input.trim()) ?? [];
@@ -52,7 +58,7 @@ export function parseConnectionAddress(input: string, systemFlag?: string): Conn
   const [found] = database ? parseConnectionString(`${parts.head}/${database}${parts.tail}`, system) : readings;
   if (!found || (rules.database && !rules.database.test(segments[0] ?? "")))
     throw new UsageError("The path must begin with a database, as in redis://localhost/0/cart:7.");
-  const connection = root(COMMAND_LINE_PROFILE, system);
+  const connection = root(profile, system);
   const base = parts ? formatUrl(parts.url, found, database || undefined) : undefined;
   const withSuffix = base ? base.head + (base.query && `/${base.query}`) : formatWithoutSecrets(written, found);
   const prefixLength = formatAddress(connection).length;

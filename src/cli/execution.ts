@@ -70,6 +70,8 @@ export class Execution implements CommandContext {
       }
       case "changes":
         return (await import("./changes-command")).runChanges(this);
+      case "compare":
+        return (await import("./compare-command")).runCompare(this);
       default:
         return this.judge(this.target.profile === undefined ? await this.printList() : await this.printProfiles());
     }

@@ -18,7 +18,7 @@ import { findSystem, systems } from "../systems/index";
 import { describeIgnored } from "../systems/kit/connection-string/connection-builder";
 import type { Invocation } from "./arguments";
 import type { CommandName } from "./commands";
-import { COMMAND_LINE_PROFILE, type ConnectionAddress, parseConnectionAddress } from "./connection-address";
+import { type ConnectionAddress, parseConnectionAddress } from "./connection-address";
 import { openFindingsFile } from "./findings-file";
 import { readProfilesFile } from "./profiles-file";
 import { UsageError } from "./usage-error";
@@ -32,15 +32,19 @@ export interface Target extends Pick<ConnectionAddress, "hint"> {
   readonly profile?: string;
   /** what was ignored or assumed */
   readonly warnings: readonly string[];
+  /** True if its password is that of `PASSWORD_VARIABLE`. */
+  readonly usesPasswordVariable?: boolean;
+  /** The second address of a comparison. */
+  readonly other?: Target;
 }
 
 /** Supplies the password of a connection string that has none, such as an address from a result. */
-const PASSWORD_VARIABLE = "CLUSTER_OBSERVER_PASSWORD";
+export const PASSWORD_VARIABLE = "CLUSTER_OBSERVER_PASSWORD";
 
 const render = createRenderer("commandLine");
 
-/** Connects to nothing yet. */
-export async function openTarget(invocation: Invocation, environment: Environment): Promise<Target> {
+/** Connects to nothing yet. @param profile The name of the profile for a connection string. */
+export async function openTarget(invocation: Invocation, environment: Environment, profile?: string): Promise<Target> {
   const { address, profiles, system, timeoutMs, ignore, allowRelay } = invocation;
   const file = profiles === undefined ? undefined : await readProfilesFile(profiles, process.cwd());
   const host = {
@@ -62,7 +66,7 @@ export async function openTarget(invocation: Invocation, environment: Environmen
   const isUrl = /^[\w+:-]{2,}:\/\//.test(path.trim());
   // A word such as `orders.parquet` would be a valid host name.
   const mayConnect = isUrl || system !== undefined || (/:\d|[\s=@]/.test(path) && !existsSync(path));
-  const connection = mayConnect ? parseConnectionAddress(path, system) : undefined;
+  const connection = mayConnect ? parseConnectionAddress(path, system, profile) : undefined;
   if (connection) {
     checkSystem(invocation.command, connection.found.system);
     const found = invocation.options.engine ? addSpark(connection.found, environment) : connection.found;
@@ -177,7 +181,7 @@ function openConnection(
     ...host,
     profiles: [
       {
-        name: COMMAND_LINE_PROFILE,
+        name: address.profile,
         connections: [{ system: found.system, ...nested({ ...found.values, ...references }) }],
       },
     ],
@@ -187,7 +191,7 @@ function openConnection(
     },
   });
   const problems = observer.profiles.problems.map((problem) =>
-    formatProblem(problem).replace(`${COMMAND_LINE_PROFILE}: connections[0].`, "The connection string: "),
+    formatProblem(problem).replace(`${address.profile}: connections[0].`, "The connection string: "),
   );
   if (!observer.connections().length) throw new UsageError(problems.join(" "));
   const ignored = warnOfIgnored(written, found.ignored);
@@ -196,6 +200,7 @@ function openConnection(
     frontEnd: { ...TEXT_ADDRESSES, toLink, audience: "connectionString" },
     link: formatAddress(address),
     hint,
+    usesPasswordVariable: found.secrets.password === undefined && secrets.some(([field]) => field === "password"),
     warnings: [...found.notes.map(render), ...ignored, ...problems],
   };
 }

@@ -9,7 +9,7 @@ import { InvalidOption } from "../observer/operations/input";
 import { createPlainObserver } from "../observer/plain-host";
 import { type Invocation, parseArguments } from "./arguments";
 import { printDebugHint, printStacks, printsStacks } from "./bugs";
-import { COMMAND_LINE_PROFILE } from "./connection-address";
+import { COMMAND_LINE_PROFILE, OTHER_PROFILE } from "./connection-address";
 import { Execution } from "./execution";
 import { EXIT } from "./exit-codes";
 import type { Io } from "./io";
@@ -36,7 +36,13 @@ export async function run(args: readonly string[], io: Io): Promise<number> {
     const invocation = parseArguments(args);
     if (invocation.command === "mcp") return await serve(invocation, io, terminal);
     target = await openTarget(invocation, io.environment);
-    const warnings = [...target.warnings, ...checkUnusedFlags(invocation, target.profile !== undefined)];
+    if (invocation.other !== undefined)
+      target = {
+        ...target,
+        other: await (await import("./compare-command")).openOther(invocation, target, io.environment),
+      };
+    const ofTargets = new Set([...target.warnings, ...(target.other?.warnings ?? [])]);
+    const warnings = [...ofTargets, ...checkUnusedFlags(invocation, target.profile !== undefined)];
     for (const warning of warnings) printWarning("warning", withoutSecrets(warning), terminal);
     const printsAll = invocation.format === "jsonl" && !Number.isFinite(Number(invocation.options.limit));
     const frontEnd = {
@@ -62,7 +68,7 @@ export async function run(args: readonly string[], io: Io): Promise<number> {
       printWarning("note", `This is Node ${process.versions.node}. The program needs ${MIN_NODE} or later.`, terminal);
     return EXIT.failure;
   } finally {
-    await close(target?.observer);
+    await Promise.all([close(target?.observer), close(target?.other?.observer)]);
     stopLogging?.();
   }
 }
@@ -90,7 +96,8 @@ const close = (observer: Observer | undefined): Promise<void> =>
 
 /** Writes the addresses in a message as the user knows them: the profile of a connection string is internal. */
 const relink = (message: string, target: Target | undefined): string =>
-  message.replace(new RegExp(`cluster://${COMMAND_LINE_PROFILE}/\\S*[^\\s.]`, "g"), (link) => {
+  message.replace(new RegExp(`cluster://(?:${COMMAND_LINE_PROFILE}|${OTHER_PROFILE})/\\S*[^\\s.]`, "g"), (link) => {
     const address = parseAddress(link);
-    return address && target ? target.frontEnd.toLink(address) : link;
+    const own = address?.profile === OTHER_PROFILE ? target?.other : target;
+    return address && own ? own.frontEnd.toLink(address) : link;
   });

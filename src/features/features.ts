@@ -182,8 +182,8 @@ export const features: readonly Feature[] = [
   overview,
 ];
 
-/** The pages behind a feature's own: the jobs of a queue, the pending entries of a stream's group, and one server. */
-const FURTHER_PAGES = ["jobs", "pending", "server"] as const;
+/** The pages behind a feature's own: the jobs of a queue, the pending entries of a stream's group, one server, and a comparison. */
+const FURTHER_PAGES = ["jobs", "pending", "server", "compare"] as const;
 
 export type PanelId = FeatureId | (typeof FURTHER_PAGES)[number];
 

@@ -36,6 +36,7 @@ export function createApi<Link>(observer: Observer, frontEnd: FrontEnd<Link>): C
     count: method("count"),
     mark: method("mark"),
     changes: (id, options) => method("changes")(undefined, { ...options, id }),
+    compare: (link, other, options) => method("compare")(link, { ...options, other }),
   };
 }
 

@@ -18,6 +18,7 @@ import type { QueuePage } from "../core/contract/queues";
 import type { SchemaSource } from "../core/contract/schemas";
 import type { SearchRequest, SearchStep } from "../core/contract/search";
 import type { SentLog } from "../core/contract/sent";
+import type { SettingsList } from "../core/contract/settings";
 import type { SparkSource } from "../core/contract/spark";
 import type {
   Connection,
@@ -253,6 +254,13 @@ export class Sessions {
 
   readPageTab(address: Address, tab: string, signal: AbortSignal): Promise<TabContent | undefined> {
     return this.pool.run(address, signal, ({ pages }, inner) => required(pages, NO_PAGES).readTab(address, tab, inner));
+  }
+
+  readSettings(address: Address, signal: AbortSignal): Promise<SettingsList> {
+    const unsupported = text("This connection has no settings to compare.");
+    return this.pool.run(address, signal, (session, inner) =>
+      required(session.readSettings?.(address, inner), unsupported),
+    );
   }
 
   readHistogram(address: Address, scope: HistogramScope, signal: AbortSignal): Promise<Histogram> {

@@ -39,6 +39,7 @@ export class Callers {
     try {
       const result = await runOperation(this.observer, frontEnd, name, this.toLink(path), {
         allowTrace: true,
+        ...(name === "compare" && { other: this.toLink(path) }),
         ...options,
       });
       const { hint, why, cursor }: { hint?: string; why?: string; cursor?: string; complete: boolean } = result;
@@ -57,6 +58,7 @@ export class Callers {
     const operands: Partial<Record<CommandName, readonly string[]>> = {
       export: ["--allow-trace"],
       import: [file],
+      compare: [this.toLink(path)],
       changes: ["--", process.execPath, "--eval", ""],
     };
     const connection = ["--profiles", join(folder, "profiles.json"), "--timeout", "5m"];

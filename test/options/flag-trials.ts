@@ -33,6 +33,8 @@ const FLAG_TRIALS: FlagTrials = {
   for: IN_CLI_TEST,
   check: IN_CLI_TEST,
   "lag.check": [{ flags: ["--check"], at: "kafka" }],
+  "compare.check": { provedIn: "test/cli/compare.servers.ts" },
+  "compare.jsonl": { provedIn: "test/cli/compare.servers.ts" },
   strict: { provedIn: "test/cli/findings.servers.ts" },
   "search.follow": { provedIn: "test/cli/follow-files.test.ts" },
   "locks.record": { provedIn: "test/cli/record.servers.ts" },

@@ -126,6 +126,12 @@ export const TRIALS: Readonly<Record<OperationName, Readonly<Record<string, read
     brief: [narrow(true)],
     ended: { provedIn: "test/systems/kafka/changes/changes.servers.ts" },
   },
+  compare: Object.fromEntries(
+    ["other", "expression", "timeZone", "from", "to", "allowTrace", "limit"].map((option) => [
+      option,
+      { provedIn: "test/cli/compare.servers.ts" },
+    ]),
+  ),
 };
 
 /** The part of each result that its options select. */
@@ -143,4 +149,5 @@ export const LIST_ITEMS: { readonly [Name in OperationName]: (result: Results<st
   locks: ({ locks }) => locks.map(({ name }) => name),
   mark: ({ coverage }) => Array.from({ length: coverage.read }),
   changes: ({ changes }) => changes.map(({ uri, before }) => ({ uri, before })),
+  compare: ({ differences }) => differences,
 };

@@ -178,7 +178,7 @@ describe("searching in the workbench", () => {
     await row.locator("td:not(.check-cell)").first().click();
     await panel.frame.locator("section.details").getByText('"customer": "Ada"').waitFor();
     await eventually("the narrow columns", headers, (names) => names.join().startsWith("Time,P,Offset,"));
-    await panel.button("Compare with…").click();
+    await panel.button("Compare With…").click();
     await workbench.quickInput.pick("Previous value of this key");
     await workbench.page.locator(".tab.active", { hasText: "↔" }).waitFor();
     await workbench.runCommand("View: Close Editor");

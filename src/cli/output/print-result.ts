@@ -1,6 +1,7 @@
 import type { ApiCompleteness } from "../../api";
 import type { Results } from "../../observer/operations/operations";
 import { printChanges } from "./changes";
+import { printComparison } from "./comparison";
 import { type PrintOptions, printBytes, printCount, printDecoded, printList, printProfiles, printSearch } from "./data";
 import { printError, printWarning } from "./messages";
 import { printHealth, printJobs, printLag, printLocks } from "./monitors";
@@ -28,6 +29,7 @@ const PRINTERS: { readonly [Name in Printable]: Printer<Name> } = {
   health: printHealth,
   mark: () => {},
   changes: printChanges,
+  compare: printComparison,
 };
 
 /**

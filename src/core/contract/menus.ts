@@ -17,6 +17,8 @@ export interface SystemMenus {
   readonly withoutOpenButton?: readonly string[];
   /** The rows that offer “Decode As…” although their document is not their raw bytes. */
   readonly decodable?: readonly string[];
+  /** The rows that offer “Compare With…” although they have neither a document nor rows of files. */
+  readonly compared?: readonly string[];
   /** The rows that open the console, in addition to the connection's own row. */
   readonly console?: readonly string[];
 }

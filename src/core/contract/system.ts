@@ -28,6 +28,7 @@ import type { SearchSource } from "./search";
 import type { SentLog } from "./sent";
 import type { Dial, Server } from "./server";
 import type { ServerIds } from "./server-ids";
+import type { ComparedKind, SettingsList } from "./settings";
 import type { SparkSource } from "./spark";
 import type { ExportSource } from "./transfer";
 import type { SavedDocument, SavedEdit } from "./undo";
@@ -73,6 +74,8 @@ export interface System {
    * @param type What only the server knows, if the page has read it, such as `hash`, `directory` or `tombstone`.
    */
   traitsAt?(address: Address, type?: string): NodeTraits | undefined;
+  /** What a comparison reads at an address that is no key, table or single item. Never asks the server. */
+  comparedAs?(address: Address): ComparedKind | undefined;
   /** The edits that the system's nodes offer. */
   readonly edits?: readonly Edit[];
   /** How the system's items are exported, imported and copied, if they can be. */
@@ -308,6 +311,8 @@ export interface Session {
   readonly search?: SearchSource;
   /** Reads the facts and tabs of pages: those of places, of the server, and of lists. */
   readonly pages?: PageSource;
+  /** Reads the effective settings at an address for which `System.comparedAs` says that it has some. */
+  readSettings?(address: Address, signal: AbortSignal): Promise<SettingsList>;
   /** Reads the state that a mark keeps and later compares. */
   readonly changes?: ChangeSource;
   /** Measures how much memory the stored data takes, in a system that reports it. */

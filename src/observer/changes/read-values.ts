@@ -51,7 +51,7 @@ async function readValues(
   return values;
 }
 
-async function decodePart(
+export async function decodePart(
   part: DocumentPart,
   decoder: ValueDecoder,
   signal: AbortSignal,

@@ -4,7 +4,7 @@ import { text } from "../../core/text";
 import { shortenPath, toLocalPath } from "./addresses";
 import { findNode } from "./session";
 
-const FILE_OPERATIONS: ReadonlySet<string> = new Set(["list", "read", "decode", "describe", "count"]);
+const FILE_OPERATIONS: ReadonlySet<string> = new Set(["compare", "list", "read", "decode", "describe", "count"]);
 
 /** Rejects a call that cannot work on a local file. Later failures would name its internal address instead of its path. */
 export async function checkLocalCall(operation: string, address: Address): Promise<void> {

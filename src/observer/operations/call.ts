@@ -1,4 +1,4 @@
-import type { ApiChange, ApiChangeGroup, ApiChanges, ApiCount } from "../../api";
+import type { ApiChange, ApiChangeGroup, ApiChanges, ApiComparison, ApiCount } from "../../api";
 import type { Address, UriParts } from "../../core/address";
 import type { Scope } from "../../core/contract/search";
 import type { TakeBytes } from "../../core/contract/system";
@@ -26,6 +26,8 @@ export interface Call<Link = unknown> extends Scope {
   readonly mask?: Mask;
   /** The screen that keeps values out of addresses, cursors and gaps. It is set together with `mask`. */
   readonly screen?: Screen;
+  /** Admits the second address of `compare` as the call's own was, and continues with its call. The result passes the screens of both. */
+  enter?(link: Link, run: (call: Call<Link>) => Promise<ApiComparison<Link>>): Promise<ApiComparison<Link>>;
 }
 
 /** How a front end writes and reads addresses. */
@@ -51,6 +53,8 @@ export interface FrontEnd<Link> {
   readonly onLimit?: (notice: string) => void;
   /** If set, `read` passes its bytes to it as they arrive, instead of returning them. */
   readonly takeBytes?: TakeBytes;
+  /** Where the second address of `compare` is read, and how it is written, if that differs from the first one. */
+  readonly other?: { readonly observer: Observer; readonly frontEnd: Pick<FrontEnd<Link>, "toLink" | "toParts"> };
   /** True if the caller is an agent. It reaches only profiles with the field `agents`, and its results are masked. */
   readonly isAgent?: boolean;
   /**

@@ -1,4 +1,4 @@
-import type { ApiCount, ApiSearch } from "../../api";
+import type { ApiSearch } from "../../api";
 import { isRecord } from "../../core/collections/is-record";
 import { coverageOf, gap } from "../../core/coverage";
 import { joinSentences, text } from "../../core/text";
@@ -9,7 +9,7 @@ import { apiCoverage } from "./completeness";
 const NOT_ENDED = text("The range has not ended yet, so more may come.");
 
 /** Runs a search or count, and adds a gap if its range ends after it has begun to read. */
-export async function withOpenRange<Result extends ApiSearch<unknown> | ApiCount>(
+export async function withOpenRange<Result extends Pick<ApiSearch<unknown>, "complete" | "coverage" | "why">>(
   { render }: Pick<Call, "render">,
   options: unknown,
   run: () => Promise<Result>,
@@ -18,7 +18,7 @@ export async function withOpenRange<Result extends ApiSearch<unknown> | ApiCount
   const result = await run();
   if (!isRecord(options) || typeof options.to !== "number" || options.to <= begin || options.wait) return result;
   const advice = text("To wait for a match, use {0}.", nameOption("wait"));
-  const isEmpty = "hits" in result && result.hits.length === 0;
+  const isEmpty = "hits" in result && Array.isArray(result.hits) && result.hits.length === 0;
   const open = apiCoverage(coverageOf(0, gap(isEmpty ? joinSentences(NOT_ENDED, advice) : NOT_ENDED)), render);
   return {
     ...result,

@@ -1,6 +1,7 @@
 import * as v from "valibot";
 import type {
   ApiChanges,
+  ApiComparison,
   ApiContent,
   ApiCount,
   ApiDecoded,
@@ -16,6 +17,7 @@ import { JOB_STATES } from "../../core/contract/job-queues";
 import { text } from "../../core/text";
 import { type Description, describe, list, read } from "./browse";
 import type { Call } from "./call";
+import { COMPARE_INPUT } from "./compare-input";
 import { addHints } from "./completeness";
 import { apiHealth } from "./health";
 import { flag, PAGE_SIZE, parseInput, string, strings, wholeNumber } from "./input";
@@ -45,6 +47,7 @@ export interface Results<Link> {
   readonly count: ApiCount;
   readonly mark: ApiMark;
   readonly changes: ApiChanges<Link>;
+  readonly compare: ApiComparison<Link>;
 }
 
 export type OperationName = keyof Results<unknown>;
@@ -154,10 +157,16 @@ export const OPERATIONS: { readonly [Name in OperationName]: Operation<Name> } =
     },
     async (call, input) => (await import("./changes")).changes(call, input),
   ),
+  compare: query(
+    operation("address", COMPARE_INPUT, async (call, input) => (await import("./compare")).compare(call, input)),
+  ),
 };
 
-/** Adds what `search` and `count` do with their range. */
-function query<Name extends "search" | "count">({ run, ...rest }: Operation<NoInfer<Name>>): Operation<Name> {
+/** Adds what a query does with its range. */
+function query<Name extends "search" | "count" | "compare">({
+  run,
+  ...rest
+}: Operation<NoInfer<Name>>): Operation<Name> {
   return {
     ...rest,
     run: (call, given) => withPositions(given, (options) => withOpenRange(call, options, () => run(call, options))),

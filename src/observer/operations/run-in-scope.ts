@@ -21,6 +21,7 @@ const TAKES: Readonly<Record<string, "pattern" | "paths" | "prefix" | "name">> =
   read: "name",
   decode: "paths",
   describe: "name",
+  compare: "pattern",
 };
 
 const ROWS_OF_MATCHES = advise(text("For the rows of all matches, use decode."), {

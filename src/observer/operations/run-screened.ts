@@ -21,7 +21,7 @@ const TAKES_SEALED: ReadonlySet<string> = new Set(["list", "read", "decode", "de
 /** The operations that read one database at a time. */
 const TAKES_ONE_DATABASE: ReadonlySet<string> = new Set(["lag", "jobs", "locks"]);
 /** The operations that test each name below a prefix with `Scope.keys` or in `listScreened`. */
-const TESTS_NAMES: ReadonlySet<string> = new Set(["list", "search", "count", "locks"]);
+const TESTS_NAMES: ReadonlySet<string> = new Set(["compare", "list", "search", "count", "locks"]);
 
 /** Runs an agent's call with the stored names of its address and options, and hides the secrets in its result or failure. */
 export async function runForAgent<Result extends object>(

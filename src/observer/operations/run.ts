@@ -68,13 +68,9 @@ async function checkAndRun<Name extends OperationName, Link>(
     throw new InvalidOption(`The operation must be one of ${Object.keys(OPERATIONS).join(", ")}`);
   if (observer.isClosed) throw new Failure({ code: "closed", what: text("The observer is closed.") });
   try {
-    const address = resolveLink(link, OPERATIONS[name].target, frontEnd);
-    const given = { observer, frontEnd, render, signal, address };
-    const mask = frontEnd.isAgent ? await findMask(observer, name, address, options) : undefined;
-    if (!mask) return await runAtAddress(name, given, options, undefined);
-    return await runForAgent(name, given, options, mask, (stored, admitted) =>
-      runAtAddress(name, { ...given, address: stored }, admitted, mask),
-    );
+    const base = { observer, frontEnd, render, signal };
+    if (name === "compare") return (await runAtTwoLinks(base, link, options)) as Results<Link>[Name];
+    return await runAtLink(name, base, link, options, OPERATIONS[name].run);
   } catch (error) {
     if (isFailure(error) || error instanceof InvalidOption) throw error;
     if (signal.aborted) throw cancelled(verbatim(name));
@@ -82,14 +78,54 @@ async function checkAndRun<Name extends OperationName, Link>(
   }
 }
 
+type Run<Name extends OperationName, Link> = (call: Call<Link>, options: unknown) => Promise<Results<Link>[Name]>;
+
+/** Runs `compare`, whose second address takes the same way as the first: gate, scope and screen. */
+async function runAtTwoLinks<Link>(
+  base: Omit<Call<Link>, "address">,
+  link: Link | undefined,
+  options: unknown,
+): Promise<Results<Link>["compare"]> {
+  const { other = base } = base.frontEnd;
+  const second = { ...base, observer: other.observer, frontEnd: { ...base.frontEnd, ...other.frontEnd } };
+  let inner: Failure | undefined;
+  const enter: Call<Link>["enter"] = (to, run) =>
+    runAtLink("compare", second, to, options, run).catch((error: unknown) => {
+      if (isFailure(error)) inner = error;
+      throw error;
+    });
+  return runAtLink("compare", { ...base, enter }, link, options, OPERATIONS.compare.run).catch((error: unknown) => {
+    // The first address exists by then, so advice on its spelling would mislead.
+    throw inner?.code === "notFound" && isFailure(error) ? new Failure({ ...error, fix: inner.fix }) : error;
+  });
+}
+
+async function runAtLink<Name extends OperationName, Link>(
+  name: Name,
+  base: Omit<Call<Link>, "address">,
+  link: Link | undefined,
+  options: unknown,
+  run: Run<Name, Link>,
+): Promise<Results<Link>[Name]> {
+  const { observer, frontEnd } = base;
+  const address = resolveLink(link, OPERATIONS[name].target, frontEnd);
+  const given = { ...base, address };
+  const mask = frontEnd.isAgent ? await findMask(observer, name, address, options) : undefined;
+  if (!mask) return runAtAddress(name, given, options, undefined, run);
+  return runForAgent(name, given, options, mask, (stored, admitted) =>
+    runAtAddress(name, { ...given, address: stored }, admitted, mask, run),
+  );
+}
+
 async function runAtAddress<Name extends OperationName, Link>(
   name: Name,
   given: Call<Link>,
   options: unknown,
   mask: Mask | undefined,
+  run: Run<Name, Link>,
 ): Promise<Results<Link>[Name]> {
   const { observer, address } = given;
-  const { target, run }: Operation<Name> = OPERATIONS[name];
+  const { target } = OPERATIONS[name];
   assertNotDropped(observer, address);
   // Unlike a poll, a call is an explicit request, and its program may have corrected the login meanwhile.
   observer.allowLogin(address);

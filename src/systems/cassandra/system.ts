@@ -38,7 +38,7 @@ export const cassandra: System = {
   // In a table without clustering columns, a row has the address of its partition.
   traitsAt: ({ path }) =>
     path.length > 2 ? { kind: "cassandra.row", readable: true, expandable: false, copyable: true } : undefined,
-  menus: { crowded: { "table ": [] } },
+  menus: { crowded: { "table ": [] }, compared: ["cassandra.table"] },
   disclosure: {
     plainKinds: ["cassandra.keyspace", "cassandra.table", "cassandra.nodes", "cassandra.node"],
     keyDepth: 2,

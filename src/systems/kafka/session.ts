@@ -92,6 +92,10 @@ export async function openSession(connection: Connection, context: SessionContex
     health: kafkaHealth(run, toControllers),
     overview: kafkaOverview(run),
     lag: kafkaLag(connection, run),
+    async readSettings(address, signal) {
+      const { listSettings } = await import("./documents/settings-list");
+      return run(signal, ({ cluster }) => listSettings(cluster, address));
+    },
     pages: {
       async readSummary(address, signal) {
         const { readSummary } = await import("./tree/page/read-page");

@@ -1,5 +1,7 @@
 import { shownPath } from "../../core/address";
+import type { ComparedKind } from "../../core/contract/settings";
 import type { System } from "../../core/contract/system";
+import { CONNECTION_KIND } from "../../core/contract/system";
 import { text } from "../../core/text";
 import { HEALTH_OFFER } from "../kit/health-offer";
 import { declareListedNames } from "../kit/names/code-names";
@@ -8,9 +10,18 @@ import { registryAddress } from "./connection/registry-service";
 import { EDITS_OF_KAFKA } from "./edits/list";
 import { connectionSchema } from "./fields";
 import { describePlace } from "./places";
+import type { KafkaTarget } from "./target";
 import { parseGroup, parseLagTarget, parseRecord, parseTarget } from "./target";
 
 const ON_TOPICS = { places: ["kafka.topic"], lists: [], repeatsClick: true };
+
+const COMPARED: Partial<Record<KafkaTarget["is"], ComparedKind>> = {
+  root: "topics",
+  topics: "topics",
+  topic: "topic",
+  configuration: "settings",
+  partition: "records",
+};
 
 export const kafka: System = {
   id: "kafka",
@@ -103,6 +114,10 @@ export const kafka: System = {
       format: (path) => (path[0] === "topics" ? shownPath(path.slice(1, 2)) : ""),
     },
   },
+  comparedAs(address) {
+    const target = parseTarget(address);
+    return target && COMPARED[target.is];
+  },
   traitsAt(address, type) {
     const is = parseTarget(address)?.is;
     const row = { kind: `kafka.${is}`, readable: true, expandable: is !== "record" };
@@ -122,6 +137,7 @@ export const kafka: System = {
       "(partition|group) ": ["skipRecord"],
       "record ": ["decodeAs", "openSchema"],
     },
+    compared: [CONNECTION_KIND, "kafka.topics"],
     withoutOpenButton: ["kafka.topic"],
     decodable: ["kafka.record"],
   },

@@ -112,6 +112,7 @@ export const redis: System = {
   },
   traitsAt: (address, type) => (parseTarget(address)?.kind === "key" ? getKeyTraits(type) : undefined),
   menus: {
+    compared: ["redis.database", "redis.namespace"],
     fixedRows: {
       showInfo: { segment: "info" },
       showClients: { segment: "clients" },

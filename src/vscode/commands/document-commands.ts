@@ -1,12 +1,9 @@
 import { commands, l10n, TabInputCustom, TabInputText, Uri, window } from "vscode";
 import type { SchemaText } from "../../core/contract/decoding";
-import { text } from "../../core/text";
 import { schemaTitle } from "../../decoders/decoding-text";
-import { askPlace } from "../command-kit/ask-place";
 import { type Command, pickOne } from "../command-kit/command";
 import type { Reports } from "../edits/reports";
 import { escapeMarkup } from "../escape-markup";
-import { confirmDone, inform } from "../notifications";
 import type { Services } from "../services";
 import { addressOfRow, type Row } from "../tree/rows";
 import type { Sidebar } from "../tree/sidebar";
@@ -21,15 +18,9 @@ import {
   TABLE_EDITOR,
   toUri,
 } from "../uris";
-import { comparable } from "./comparable";
 
-/** The commands of open documents, and the comparison of two addresses. */
+/** The commands of open documents. */
 export function documentCommands(sidebar: Sidebar, services: Services, reports: Reports): Record<string, Command> {
-  let chosen: Uri | undefined;
-  const showDiff = async (one: Uri, other: Uri) => {
-    const [left, right] = await comparable(services, reports, one, other);
-    await commands.executeCommand("vscode.diff", left, right, `${title(one)} ↔ ${title(other)}`);
-  };
   return {
     openPart: async (uri: Uri, part: string | undefined) => openDocument(partUri(uri, part)),
     refreshDocument: async (uri?: Uri) => {
@@ -72,28 +63,8 @@ export function documentCommands(sidebar: Sidebar, services: Services, reports: 
       const address = { ...addressOfUri(open), part: undefined };
       await sidebar.reveal(address, new AbortController().signal);
     },
-    selectForCompare: async (target?: Uri | Row) => {
-      chosen = comparedUri(target);
-      await commands.executeCommand("setContext", "clusterObserver.compareFrom", chosen !== undefined);
-      if (chosen) confirmDone(l10n.t("Selected for comparison: {0}", title(chosen)));
-    },
-    compareWithSelected: async (target?: Uri | Row) => {
-      const uri = comparedUri(target);
-      if (!uri || !chosen) {
-        await inform(l10n.t("Use “Select for Compare” on an item first."));
-        return;
-      }
-      await showDiff(chosen, uri);
-    },
-    compare: async () => {
-      const first = await askPlace(services.observer, text("Compare"));
-      const second = first && (await askPlace(services.observer, text("Compare With")));
-      if (first && second) await showDiff(toUri(first), toUri(second));
-    },
   };
 }
-
-const title = (uri: Uri): string => `${uri.authority}${uri.path}`;
 
 function targetUri(target: Uri | Row | undefined): Uri | undefined {
   if (target && !(target instanceof Uri)) return toUri(addressOfRow(target));
@@ -101,7 +72,7 @@ function targetUri(target: Uri | Row | undefined): Uri | undefined {
 }
 
 /** What is compared may also be a data file on disk. */
-const comparedUri = (target: Uri | Row | undefined): Uri | undefined =>
+export const comparedUri = (target: Uri | Row | undefined): Uri | undefined =>
   targetUri(target) ?? (target instanceof Uri ? target : tableUri());
 
 /** The `cluster://` address of the given document, or of the active one. */

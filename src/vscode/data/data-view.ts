@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { type Disposable, l10n, RelativePattern, Uri, type WebviewPanel, window, workspace } from "vscode";
+import { commands, type Disposable, l10n, RelativePattern, Uri, type WebviewPanel, window, workspace } from "vscode";
 import { SCHEME } from "../../core/address";
 import { formatSuggestion } from "../../core/address-mapping";
 import { takesSpark } from "../../core/contract/spark";
@@ -27,6 +27,7 @@ import { askMapping, copy, report } from "../notifications";
 import { buildSwitchChip } from "../profiles/profile-chip";
 import { saveTable } from "../save-table";
 import type { Services } from "../services";
+import { SECTION } from "../settings";
 import { addressOfUri } from "../uris";
 import { takeView, trackTable } from "./carried-views";
 import { chooseForm } from "./choose-form";
@@ -69,6 +70,7 @@ export function showDataFile(uri: Uri, panel: WebviewPanel, services: Services):
   const receive = (value: unknown) => {
     const message = readMessage(value);
     if (message?.type === "ready") showProfile();
+    if (message?.type === "compare") return void commands.executeCommand(`${SECTION}.compare`, uri);
     if (message?.type !== "switchProfile") return table.receive(value);
     const view = table.view && { ...table.view, showsSchema: message.showsSchema };
     switchTableProfile(services, uri, panel.viewType, view).catch((error: unknown) => report(error, services.log));

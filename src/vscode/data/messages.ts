@@ -23,6 +23,7 @@ const query = {
 
 const message = v.variant("type", [
   v.object({ type: v.literal("ready"), chosen: stored(v.string()) }),
+  v.object({ type: v.literal("compare") }),
   v.object({ type: v.literal("switchProfile"), showsSchema: v.boolean() }),
   v.object({ type: v.literal("option"), name: v.string() }),
   v.object({ type: v.picklist(["retry", "map", "remember", "schema", "stopCount"]) }),

@@ -1,8 +1,10 @@
 import type { PanelId } from "../../features/features";
 import type { Monitors } from "../../observer/create-monitors";
+import { findActivePlace } from "./frame/compared-pages";
 import type { FeatureContext } from "./frame/context";
 import { MatchWaits } from "./frame/match-waits";
 import { Preview } from "./frame/preview";
+import { activateCompare } from "./pages/compare/compare";
 import { activateDirectory } from "./pages/directory/directory";
 import { activateEntries } from "./pages/entries/entries";
 import { activateHealth } from "./pages/health/health";
@@ -52,7 +54,9 @@ export function activateFeatures(loader: Omit<FeatureContext, "preview">, monito
     entries: activateEntries(context, waits),
     queues: activateQueues(context, monitors.lag),
     listTable: activateListTable(context),
-  } satisfies Record<PanelId, unknown>;
+    compare: activateCompare(context, search.show),
+    findActivePlace,
+  } satisfies Record<PanelId | "findActivePlace", unknown>;
 }
 
 export type ActiveFeatures = ReturnType<typeof activateFeatures>;

@@ -32,6 +32,12 @@ const TABLES = ["tabular", "entries:offered"];
 const listKinds = (select: (system: System) => readonly string[] | undefined): string[] =>
   systems.flatMap((system) => select(system) ?? []);
 
+const listCompareActions = (rows: RowFilter): readonly RowAction[] => [
+  { ...rows, command: "compare", group: "3_compare@0" },
+  { ...rows, command: "selectForCompare", group: "3_compare@1" },
+  { ...rows, command: "compareWithSelected", group: "3_compare@2", when: "compareFrom" },
+];
+
 const COMMON_ACTIONS: readonly RowAction[] = [
   {
     command: "open",
@@ -59,8 +65,8 @@ const COMMON_ACTIONS: readonly RowAction[] = [
   { command: "copyLink", group: "2_copy@3", on: ANY_ROW },
   { command: "addFavorite", group: "2_copy@4", on: ANY_ROW },
   { command: "findInWorkspace", group: "2_copy@5", on: listKinds(({ names }) => names?.kinds) },
-  { command: "selectForCompare", group: "3_compare@1", has: ["readable"] },
-  { command: "compareWithSelected", group: "3_compare@2", has: ["readable"], when: "compareFrom" },
+  ...listCompareActions({ has: ["readable"] }),
+  ...listCompareActions({ has: ["tabular"], lacks: ["readable"] }),
 ];
 
 const EDIT_GROUPS = ["create", "change", "transfer", "remove"] as const;
@@ -128,6 +134,7 @@ const listSystemActions = (system: System): RowAction[] => [
   ...(system.loadConsole
     ? [{ command: OPEN_CONSOLE, group: "1_panel@8", on: [CONNECTION_KIND, ...(system.menus?.console ?? [])] }]
     : []),
+  ...listCompareActions({ on: system.menus?.compared ?? [], lacks: ["readable"] }),
   ...listEditActions(system),
   ...features.flatMap((feature) => listFeatureActions(feature, system)),
 ];

@@ -15,6 +15,7 @@ export const RARE = [
   "addSparkCheckpoint",
   "addFavorite",
   "findInWorkspace",
+  "compare",
   "selectForCompare",
   "compareWithSelected",
   "refreshNode",

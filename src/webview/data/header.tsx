@@ -17,6 +17,7 @@ import { RunOnSpark } from "./spark-status";
 export function Header({ model, state, frame }: TableProps) {
   const { words } = frame;
   const tab = state.side?.kind === "schema" ? "schema" : "rows";
+  const compare = { id: "compare", label: words.compareWith, onPick: () => model.send({ type: "compare" }) };
   return (
     <PageHeader
       heading={{ ...buildHeading({ state, frame }), profiles: state.profile && [state.profile] }}
@@ -28,7 +29,7 @@ export function Header({ model, state, frame }: TableProps) {
         ],
         selected: tab,
       }}
-      more={{ label: words.more, items: listMenuItems({ model, state, frame }) }}
+      more={{ label: words.more, items: [...listMenuItems({ model, state, frame }), compare] }}
       onTab={(next) => next !== tab && model.show(next === "schema" ? { kind: "schema" } : undefined)}
     />
   );

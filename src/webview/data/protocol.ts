@@ -191,6 +191,7 @@ export type FromData =
   | { readonly type: "ready"; readonly chosen?: string }
   /** asks the user for another value of a `DataOption` */
   | { readonly type: "option"; readonly name: string }
+  | { readonly type: "compare" }
   | { readonly type: "switchProfile"; readonly showsSchema: boolean }
   | { readonly type: "remember" }
   | { readonly type: "retry" }

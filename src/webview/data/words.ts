@@ -39,6 +39,7 @@ export const DATA_WORDS = {
   retry: translate("Try Again"),
   runOnSpark: translate("Run on Spark"),
   runHere: translate("Run Here"),
+  compareWith: translate("Compare With…"),
   copyAsPySpark: translate("Copy as PySpark"),
   addSpark: translate("To run it on Spark instead, give the connection the field “spark”."),
   foundBySpark: translate("Found {0}"),

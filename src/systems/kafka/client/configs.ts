@@ -123,7 +123,7 @@ export interface TopicConfigResult {
 export async function describeTopicConfigs(
   cluster: Cluster,
   topics: readonly string[],
-  keys: readonly string[],
+  keys: readonly string[] | null,
 ): Promise<readonly TopicConfigResult[]> {
   const fields = {
     ...buildRequest(TOPIC, "", keys),
@@ -144,7 +144,7 @@ export async function describeTopicConfigs(
 export async function describePermittedConfigs(
   cluster: Cluster,
   topics: readonly string[],
-  keys: readonly string[],
+  keys: readonly string[] | null,
 ): Promise<ReadonlyMap<string, TopicConfigResult>> {
   if (!topics.length) return new Map();
   const denied = await findDeniedConfigs(cluster, topics);

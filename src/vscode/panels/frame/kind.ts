@@ -27,6 +27,8 @@ export interface PageKind<S> {
   readonly title: Text;
   /** Returns a more specific title for what one panel shows, or undefined to use `title`. */
   titleAt?(address: Address, choices: InitialChoices): Text | undefined;
+  /** What the title names, if the panel's address is not that of one place. */
+  subjectAt?(address: Address): string;
   /** The address that the title names, if a snapshot covers less than the panel's address. */
   scopeOf?(snapshot: S, address: Address): Address | undefined;
   /**
@@ -34,8 +36,8 @@ export interface PageKind<S> {
    * The only panel of a window names no subject, and opens beside the active text editor.
    */
   readonly onePer?: "address" | "profile" | "window";
-  /** The IDs of the profiles that a panel of the whole window shows. Any other panel shows that of its address. */
-  listProfiles?(): readonly string[];
+  /** The IDs of the profiles that a panel shows, if its address does not name them. */
+  listProfiles?(address: Address): readonly string[];
   /** Whether a live search at this address burdens the server, so that showing or restoring its tab must not start it. */
   needsRequest?(address: Address): boolean;
   /** Whether a new or restored tab reads once, and polls only after the user has resumed it. */

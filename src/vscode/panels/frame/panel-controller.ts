@@ -10,6 +10,7 @@ import { OPEN_RULE } from "../../../webview/panel/protocol/sections";
 import type { CellAction, CellEdit } from "../../../webview/panel/protocol/table";
 import { buildQuery, EVERYTHING } from "../../../webview/panel/search/choices";
 import { type Action, type ProfileChip, SWITCH_PROFILE } from "../../../webview/shared/heading";
+import { COMPARE_WITH } from "./compared-pages";
 import { isRemedyAction, OFFER_MAPPING, OPEN_LINK, readMappingRow } from "./failure-link";
 import { FieldColumns } from "./field-columns";
 import { type ItemHost, ItemMenus } from "./item-menus";
@@ -32,6 +33,8 @@ interface PanelHost {
   listChips?(): readonly ProfileChip[];
   /** Asks for another profile, and opens the page there. */
   switchProfile?(choices: Choices): Promise<void>;
+  /** It is set if the page's place can be compared with another one. */
+  compareWith?(): Promise<void>;
   readonly intervalMs: number;
   readonly keptFields?: KeptFields;
   readonly items?: ItemHost;
@@ -331,6 +334,7 @@ export class PanelController<S> {
     else if (action === OFFER_MAPPING) this.host.attempt(() => this.offerMapping(row));
     else if (isRemedyAction(action)) this.host.attempt(() => this.applyRemedy(action, row));
     else if (action === SWITCH_PROFILE) this.host.attempt(() => this.switchProfile());
+    else if (action === COMPARE_WITH.id) this.host.attempt(async () => this.host.compareWith?.());
     else if (action === OPEN_RULE) this.host.attempt(() => this.host.openRule(row));
     else
       this.host.attempt(async () => {
@@ -487,6 +491,8 @@ export class PanelController<S> {
     const offered = intervals(reader, this.choices.intervalMs);
     const profiles = this.host.listChips?.();
     const heading = { ...parts.heading, ...(profiles && { profiles }) };
+    if (this.host.compareWith)
+      heading.menu = [{ ...COMPARE_WITH, label: render(COMPARE_WITH.label, reader) }, ...(heading.menu ?? [])];
     const { news } = this.serverEvents;
     if (news) heading.facts = [...heading.facts, new TableWriter(reader).fact(news, { tone: "info" })];
     return { title: this.host.title, ...parts, heading, intervals: offered, words, locale: reader.locale };

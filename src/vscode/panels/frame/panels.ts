@@ -1,4 +1,4 @@
-import { type Disposable, type Tab, TabInputWebview, ViewColumn, type WebviewPanel, window } from "vscode";
+import { commands, type Disposable, type Tab, TabInputWebview, ViewColumn, type WebviewPanel, window } from "vscode";
 import { getOutage } from "../../../connections/connection-state";
 import { describeNotRunning, explainNotRunning } from "../../../connections/outage";
 import { type Address, connectionAddress, formatAddress, parseAddress, shownPath } from "../../../core/address";
@@ -17,6 +17,7 @@ import { buildChip, buildSwitchChip } from "../../profiles/profile-chip";
 import { SECTION } from "../../settings";
 import { openDocument, toUri } from "../../uris";
 import { WEBVIEW_OPTIONS } from "../../webview-html";
+import { activePlaces, isCompared } from "./compared-pages";
 import type { FeatureContext } from "./context";
 import { createItemHost, type ItemContext } from "./item-host";
 import { KeptFields } from "./kept-fields";
@@ -63,7 +64,12 @@ export class Panels<S> implements Disposable {
     private readonly preview?: Preview,
   ) {
     const { profiles, observer } = context.services;
+    const findActivePlace = () =>
+      [...this.open.values()].find(({ tab, address }) => tab.panel.active && isCompared(kind.id, observer, address))
+        ?.address;
+    activePlaces.add(findActivePlace);
     this.stopListening = [
+      () => activePlaces.delete(findActivePlace),
       profiles.onDidChange(() => {
         for (const { conversation } of this.open.values()) conversation.updateProfile();
       }),
@@ -285,9 +291,12 @@ export class Panels<S> implements Disposable {
         },
         listChips: () =>
           this.kind.listProfiles
-            ? [...new Set(this.kind.listProfiles())].map((id) => buildChip(services, id))
+            ? [...new Set(this.kind.listProfiles(connection))].map((id) => buildChip(services, id))
             : [buildSwitchChip(services, connection.profile)],
         switchProfile: (choices) => this.switchProfile(connection, choices),
+        compareWith: isCompared(this.kind.id, services.observer, connection)
+          ? async () => commands.executeCommand(`${SECTION}.compare`, toUri(connection))
+          : undefined,
         intervalMs: this.intervalMs(),
         keptFields: new KeptFields(extension.workspaceState, `${this.kind.id} ${formatAddress(connection)}`),
         items: createItemHost(this.context),
@@ -335,6 +344,7 @@ export class Panels<S> implements Disposable {
 
   /** The second part of a title: `local › orders`. */
   subject(connection: Address, withProfile = true): string {
+    if (this.kind.subjectAt) return this.kind.subjectAt(connection);
     const { observer, profiles } = this.context.services;
     const known = observer.connection(connection);
     const profile = profiles.byId(connection.profile)?.name ?? connection.profile;

@@ -6,23 +6,26 @@ import { compileFilter } from "../../../../../features/search/filter";
 import type { Sessions } from "../../../../../observer/sessions";
 import { escapeMarkup } from "../../../../escape-markup";
 import { inform, withProgress } from "../../../../notifications";
+import { SECTION } from "../../../../settings";
 import { toUri } from "../../../../uris";
 
 /** others that are offered */
 const MAX_OTHERS = 1_000;
 
 interface Other extends QuickPickItem {
-  /** absent: the record before it with the same key */
+  /** absent: the record before it with the same key, or another place */
   readonly hit?: SearchHit;
 }
 
 /** Opens the difference between a hit and another one, or the previous value of the same key. */
 export async function compare(sessions: Sessions, hit: SearchHit, hits: readonly SearchHit[]): Promise<void> {
   const previous = { label: `$(history) ${l10n.t("Previous value of this key")}` };
+  const elsewhere = { label: `$(search) ${l10n.t("Another Place…")}` };
   const others = hits.filter((other) => other !== hit).slice(0, MAX_OTHERS);
   const isKeyed = hit.item.key !== null && hit.item.facts.has("offset");
   const items: Other[] = [
     ...(isKeyed ? [previous] : []),
+    elsewhere,
     ...others.map((other) => ({
       label: escapeMarkup(formatName(other.address)),
       description: escapeMarkup(shown(other.item.key ?? new Uint8Array())),
@@ -38,6 +41,7 @@ export async function compare(sessions: Sessions, hit: SearchHit, hits: readonly
     ignoreFocusOut: true,
   });
   if (!chosen) return;
+  if (chosen === elsewhere) return commands.executeCommand(`${SECTION}.compare`, toUri(hit.address));
   const other = chosen.hit ?? (await previousValue(sessions, hit));
   if (!other) return void (await inform(l10n.t("There is no earlier record with this key in its partition.")));
   const diff = `${formatName(other.address)} ↔ ${formatName(hit.address)}`;

@@ -28,14 +28,17 @@ export function listActions(hit: SearchHit): readonly string[] {
   return ["open", ...(hit.channel ? [PUBLISH.id] : []), "compare", ...(findHitItem(hit) ? [] : ["copyAddress"])];
 }
 
+/** The page's “Compare With…” offers the other hits first, and leads on to that of the tree. */
+const OWN_ACTIONS = ["compare"];
+
 /** Undefined for a message, and for a part of an item: Delete on one row of a file must not take the file. */
 function findHitItem({ address, item, file, channel }: SearchHit): PageItem | undefined {
   if (channel || item.isEntry || file?.row !== undefined) return undefined;
   if (item.facts.has("offset")) {
-    const omits = mayHaveSchema(item) ? [] : ["openSchema"];
+    const omits = mayHaveSchema(item) ? OWN_ACTIONS : [...OWN_ACTIONS, "openSchema"];
     return { address, type: item.value === null ? "tombstone" : undefined, omits };
   }
-  return { address, type: file?.type ?? item.facts.get("key.type")?.toString() };
+  return { address, type: file?.type ?? item.facts.get("key.type")?.toString(), omits: OWN_ACTIONS };
 }
 
 /** False if the key and the value of a record are plain text, and no header names a schema for them. */
@@ -137,7 +140,7 @@ export function searchFrame(
         icon: "go-to-file",
         isDefault: true,
       },
-      { id: "compare", label: write.say(text("Compare with…")), icon: "arrow-swap", isRare: true },
+      { id: "compare", label: write.say(text("Compare With…")), icon: "arrow-swap", isRare: true },
       ...(mayEdit ? [send, { id: "editAndResend", label: write.say(text("Edit and Resend…")), icon: "edit" }] : []),
       { id: PUBLISH.id, label: write.say(PUBLISH.title), icon: "broadcast" },
       { id: "hide", label: write.say(text("Hide Similar…")), icon: "eye-closed", isRare: true },

@@ -1,10 +1,10 @@
 import type { Uri } from "vscode";
-import { SCHEME } from "../../core/address";
-import { looksBinary } from "../../core/bytes";
-import { binaryTable, decodeHead } from "../../decoders/file-kind";
-import type { Reports } from "../edits/reports";
-import type { Services } from "../services";
-import { addressOfUri, decodedUri } from "../uris";
+import { SCHEME } from "../../../../core/address";
+import { looksBinary } from "../../../../core/bytes";
+import { binaryTable, decodeHead } from "../../../../decoders/file-kind";
+import type { Reports } from "../../../edits/reports";
+import type { Services } from "../../../services";
+import { addressOfUri, decodedUri } from "../../../uris";
 
 /**
  * Chooses the documents that show the difference between two addresses best: the schemas of two data files; the
@@ -13,7 +13,7 @@ import { addressOfUri, decodedUri } from "../uris";
  */
 export async function comparable(
   { documents, observer }: Services,
-  reports: Reports,
+  reports: Pick<Reports, "add">,
   one: Uri,
   other: Uri,
 ): Promise<readonly [Uri, Uri]> {
@@ -26,7 +26,7 @@ export async function comparable(
   };
   const isOnDisk = [one, other].some(({ scheme }) => scheme !== SCHEME);
   if (isOnDisk || ((await isTable(one)) && (await isTable(other)))) {
-    const { schemaAt } = await import("../data/data-view");
+    const { schemaAt } = await import("../../../data/data-view");
     const addSchemaReport = async (uri: Uri) =>
       reports.add(`${uri.authority}${uri.path}.schema`, await schemaAt(uri, observer, signal));
     return [await addSchemaReport(one), await addSchemaReport(other)];

@@ -1,0 +1,22 @@
+// The pages that offer “Compare With…”, and the one of them that the palette's command starts from.
+import type { Address } from "../../../core/address";
+import { text } from "../../../core/text";
+import type { Sessions } from "../../../observer/sessions";
+import { findSystem } from "../../../systems/index";
+import type { PageKind } from "./kind";
+
+export const COMPARE_WITH = { id: "compareWith", label: text("Compare With…"), icon: "arrow-swap" } as const;
+
+export function isCompared(kind: PageKind<unknown>["id"], sessions: Sessions, address: Address): boolean {
+  if (kind !== "search") return kind === "entries" || kind === "diskUsage" || kind === "listTable";
+  const system = findSystem(sessions.connection(address)?.system ?? "");
+  const place = system?.offers?.search?.placeAt?.(address);
+  const isPrefix = system?.names?.levels === "keys" && address.path.at(-1) === "";
+  return Boolean(system?.comparedAs?.(address) ?? place?.hasKeyTable ?? place?.language ?? isPrefix);
+}
+
+/** Each open kind of panel adds a function that returns the place of its active page, if that can be compared. */
+export const activePlaces = new Set<() => Address | undefined>();
+
+export const findActivePlace = (): Address | undefined =>
+  [...activePlaces].map((find) => find()).find((place) => place !== undefined);
