@@ -142,6 +142,22 @@ const TABLE = {
     ],
     notes: [KEY_FIELDS],
   },
+  fields: {
+    operations: ["fields"],
+    operands: "ADDRESS",
+    summary: "List the fields of all items, with their types, values and oddities",
+    flags: {
+      ...CONDITIONS,
+      entries: QUERY.entries,
+      ...FORMAT,
+      ...COMMON,
+    },
+    examples: [
+      "fields kafka://localhost:9092/orders --from 1d",
+      "fields redis://localhost/0/user:/ --allow-trace",
+      "fields orders.parquet --expression 'total > 100' --json",
+    ],
+  },
   lag: {
     operations: ["lag"],
     operands: "ADDRESS",

@@ -3,6 +3,7 @@ import type { Results } from "../../observer/operations/operations";
 import { printChanges } from "./changes";
 import { printComparison } from "./comparison";
 import { type PrintOptions, printBytes, printCount, printDecoded, printList, printProfiles, printSearch } from "./data";
+import { printFields } from "./fields";
 import { printError, printWarning } from "./messages";
 import { printHealth, printJobs, printLag, printLocks } from "./monitors";
 import type { Terminal } from "./terminal";
@@ -23,6 +24,7 @@ const PRINTERS: { readonly [Name in Printable]: Printer<Name> } = {
   decode: printDecoded,
   search: printSearch,
   count: printCount,
+  fields: printFields,
   lag: printLag,
   jobs: printJobs,
   locks: printLocks,

@@ -22,7 +22,7 @@ export const toFraction = ({ count, of }: Share): number => (of > 0 ? count / of
 export class AbsenceTests<T> {
   /** The probability of each outcome that would leave a property on one side, whether or not it has happened. */
   private readonly outcomes: number[] = [];
-  private readonly observed: { readonly chance: number; readonly result: T }[] = [];
+  private readonly observed: { readonly chance: number; readonly describe: () => T }[] = [];
 
   constructor(private readonly falseAlarms: number) {}
 
@@ -34,11 +34,11 @@ export class AbsenceTests<T> {
     const inOther = findChanceOfOneSide(count, other.of, one.of);
     this.outcomes.push(inOne, inOther);
     if (one.count === 0 || other.count === 0)
-      this.observed.push({ chance: other.count === 0 ? inOne : inOther, result: describe() });
+      this.observed.push({ chance: other.count === 0 ? inOne : inOther, describe });
   }
 
   /** The least likely outcomes count, as many as together stay below the limit. Chance explains the others. */
-  judge(): { readonly found: readonly T[]; readonly explained: readonly T[] } {
+  judge(): { readonly found: readonly T[]; listExplained(): readonly T[] } {
     let sum = 0;
     const firstTooLikely = this.outcomes
       .sort((one, other) => one - other)
@@ -49,8 +49,8 @@ export class AbsenceTests<T> {
     const groups = Object.groupBy(this.observed, ({ chance }) =>
       chance < (firstTooLikely ?? 1) ? "found" : "explained",
     );
-    const list = (observed: typeof this.observed = []) => observed.map(({ result }) => result);
-    return { found: list(groups.found), explained: list(groups.explained) };
+    const list = (observed: typeof this.observed = []) => observed.map(({ describe }) => describe());
+    return { found: list(groups.found), listExplained: () => list(groups.explained) };
   }
 }
 

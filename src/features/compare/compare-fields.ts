@@ -66,7 +66,7 @@ export function compareFields(summaries: Pair<FieldsSummary>, options: FieldOpti
   const structure = tests.structure.judge();
   const values = joinValueDifferences(tests.values.judge().found);
   const differences = keepLargest([...tests.certain, ...structure.found, ...values, ...tests.shares.judge()]);
-  const rare = structure.explained.filter(({ path }) => !differences.some((one) => one.path === path));
+  const rare = structure.listExplained().filter(({ path }) => !differences.some((one) => one.path === path));
   const notes = [
     noteFields(
       rare.map(({ path }) => path),
@@ -103,8 +103,8 @@ function addPresenceTests(
     return { count: Math.min(of, index.get(path)?.present ?? 0), of };
   });
   const common = { kind: "field", path, size: measureShift(shares, items) } as const;
-  const conditions = mapPair(indexes, (index) => whenPresent(index.get(path) ?? known));
   addExistenceTests(tests, shares, (only) => {
+    const conditions = mapPair(indexes, (index) => whenPresent(index.get(path) ?? known));
     if (!only) {
       const label = parent === undefined ? text("present") : text("present in {0}", shown(parent));
       return {
