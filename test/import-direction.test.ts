@@ -87,6 +87,7 @@ const ORDERS: Record<string, FolderOrder> = {
   "vscode/panels/frame": {
     levels: [
       [
+        "compared-pages.ts",
         "failure-link.ts",
         "field-columns.ts",
         "kind.ts",
@@ -134,7 +135,8 @@ const ORDERS: Record<string, FolderOrder> = {
       ["observer.ts"],
       ["masking"],
       ["search"],
-      ["changes", "count", "names"],
+      ["changes", "count", "fields", "names"],
+      ["compare"],
       ["operations", "runs"],
       ["create-api.ts", "edits", "plain-host.ts"],
       ["exports"],

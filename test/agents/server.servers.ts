@@ -50,9 +50,9 @@ describe("the MCP server", () => {
     await server.stop();
   });
 
-  it("lists ten read-only tools in few bytes", async () => {
+  it("lists twelve read-only tools in few bytes", async () => {
     const { tools } = await mcp.client.listTools();
-    assert.equal(tools.map(({ name }) => name).join(), "list,read,search,count,lag,jobs,locks,health,mark,changes");
+    assert.equal(tools.map(({ name }) => name).join(), "list,read,search,count,fields,lag,jobs,locks,health,mark,changes,compare");
     assert.ok(tools.every(({ annotations }) => annotations?.readOnlyHint));
     assert.match(mcp.client.getInstructions() ?? "", /Redis.*Kafka.*mark.*changes/);
     // o200k_base needs a token for 4.1 bytes of this list, so these are fewer than 1,500.
