@@ -75,7 +75,7 @@ describe("compare", () => {
     const second = write("dt=2", 4_200, ["Oslo", "Lyon", "Porto"], 20);
     const result = await runJson("compare", first, second, "--check");
     assert.deepEqual(summarize(result), [
-      "total rows rows: 6,000 in A, 4,200 in B",
+      "total rows number: 6,000 in A, 4,200 in B",
       "field city values only in A: Graz (25%)",
       "field fare nulls: 1% in A, 20% in B",
     ]);
@@ -116,7 +116,7 @@ describe("compare", () => {
     ]);
     for (const range of [
       ["--from", "offset:1000"],
-      ["--to", "2000-01-01", "--time-zone", "UTC"],
+      ["--to", "2000-01-01"],
     ])
       assert.match((await compare("compare-a", "compare-b", ...range)).stderr, /no fields to compare, with 0 items/);
     assert.deepEqual(summarize(await compare("compare-*", "compare-[a]")), ["item compare-b only in A"]);
@@ -124,6 +124,19 @@ describe("compare", () => {
     assert.match(whole.stderr, /Compared the names of \d+ topics/);
     const misspelt = await compare("compare-a", "compare-bb");
     assert.match(misspelt.stderr, /In B: .*Did you mean “compare-b”/s);
+  });
+
+  it("reads the times of a condition in the given zone, and prints a table, --json or --jsonl", async () => {
+    const [one, other] = ["one", "other"].map((name, at) => {
+      const file = join(folder, `${name}.jsonl`);
+      writeFileSync(file, `{"at":"2026-03-01T1${at}:00:00Z"}\n`);
+      return file;
+    }) as [string, string];
+    const compare = (timeZone: string, ...flags: string[]) =>
+      runMain(["compare", one, other, "--expression", "at < 2026-03-01T10:30:00", "--time-zone", timeZone, ...flags]);
+    assert.equal((await compare("Asia/Tokyo")).stdout, "");
+    assert.match((await compare("UTC")).stdout, /^KIND +PATH +DIFFERENCE\ntotal +rows +number: 1 in A, 0 in B\n$/);
+    assert.equal(JSON.parse((await compare("UTC", "--json")).stdout).differences[0].a.value, 1);
   });
 
   it("lists the keys that are missing or differ, by their decoded values", async () => {
@@ -153,7 +166,7 @@ describe("compare", () => {
       "item driver:new only in B",
       "item driver:3 city: Oslo → Lyon",
       "item driver:4 type: string in A, hash in B",
-      "item driver:large f999: 999 → changed",
+      'item driver:large f999: "999" → changed',
     ]);
     assert.equal(result.code, 4);
     assert.deepEqual(result.rows[2].fields, [{ path: "city", a: "Oslo", b: "Lyon" }]);

@@ -148,7 +148,7 @@ describe("documents", () => {
     await commands.executeCommand("workbench.action.closeActiveEditor");
   });
 
-  it("are compared by their schemas where they are tables, also with files on disk", async () => {
+  it("are compared on a page where they are tables, also with files on disk", async () => {
     const dir = mkdtempSync(join(tmpdir(), "observer-compare-"));
     const onDisk = (index: number) => {
       const file = join(dir, `${index}.parquet`);
@@ -156,24 +156,15 @@ describe("documents", () => {
       return Uri.file(file);
     };
     const directory = Uri.parse("cluster://local/hdfs/data/shop/warehouse/orders");
-    const compared = async (left: Uri, right: Uri) => {
+    const compare = async (left: Uri, right: Uri, title: RegExp) => {
       await commands.executeCommand("clusterObserver.selectForCompare", left);
       await commands.executeCommand("clusterObserver.compareWithSelected", right);
-      const input = window.tabGroups.activeTabGroup.activeTab?.input;
-      assert.ok(input instanceof TabInputTextDiff);
-      const sides = [input.original, input.modified].map((uri) => workspace.openTextDocument(uri));
-      const texts = (await Promise.all(sides)).map((document) => document.getText());
+      await eventually(`${title}`, () => title.test(window.tabGroups.activeTabGroup.activeTab?.label ?? ""));
       await commands.executeCommand("workbench.action.closeActiveEditor");
-      return texts;
     };
     try {
-      const [first = "", second = ""] = await compared(onDisk(0), onDisk(1));
-      assert.match(first, /u32/);
-      assert.ok(second && second !== first);
-      const [local, remote = ""] = await compared(onDisk(0), directory);
-      assert.equal(local, first);
-      assert.match(remote, /order_id/);
-      assert.deepEqual(await compared(directory, directory), [remote, remote]);
+      await compare(onDisk(0), onDisk(1), /^Compare: 0\.parquet ↔ 1\.parquet$/);
+      await compare(onDisk(0), directory, /^Compare: .*0\.parquet ↔ .*orders$/);
     } finally {
       rmSync(dir, { recursive: true, force: true });
     }

@@ -74,12 +74,15 @@ describe("data files of HDFS", () => {
     await workbench.panelFrame().locator(".data-cell", { hasText: "Deep Sea" }).waitFor();
   });
 
-  it("are compared by their schemas", async () => {
+  it("are compared by their fields, and by their schemas", async () => {
     await view.menu([...WAREHOUSE, "customers.parquet"], "Select for Compare");
     await view.expand(...WAREHOUSE, "orders", "month=2026-08");
     await workbench.openDocument(view, [...WAREHOUSE, "orders", "month=2026-08", PART]);
     await workbench.page.locator(".tab.active").first().click({ button: "right" });
     await chooseFromMenu(workbench.page, "Compare with Selected");
+    await workbench.page.getByRole("tab", { name: /^Compare: / }).waitFor();
+    await workbench.panelFrame().getByText("newsletter", { exact: true }).waitFor();
+    await workbench.panelFrame().getByRole("button", { name: "Open Diff" }).click();
     await eventually(
       "both schemas",
       () => workbench.page.locator(".monaco-diff-editor .view-lines").allInnerTexts(),

@@ -80,6 +80,7 @@ describe("edits of Kafka in the workbench", () => {
       "Mark Current State",
       "Add to Favorites",
       "Find in Workspace",
+      "Compare With…",
       "Select for Compare",
       "Refresh",
       "Export…",

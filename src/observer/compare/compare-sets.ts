@@ -153,7 +153,7 @@ const describeTotals = (items: Pair<number>): Difference => ({
   kind: "total",
   path: "rows",
   aspect: "count",
-  label: text("rows"),
+  label: text("number"),
   size: Math.abs(items.a - items.b) / Math.max(items.a, items.b),
   ...mapPair(items, (value) => ({ value, shown: count(value) })),
 });

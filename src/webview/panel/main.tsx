@@ -28,7 +28,7 @@ import { SearchNotes } from "./search/search-progress";
 import { SearchTools } from "./search/search-tools";
 import { Sections } from "./sections";
 import { SelectionBar } from "./selection-bar";
-import { MissingStrip, ProblemStrip } from "./strips";
+import { MissingStrip, NoteStrip, ProblemStrip } from "./strips";
 import { useSuggestedRow } from "./suggested-row";
 import { Toolbar } from "./toolbar";
 import "uplot/dist/uPlot.min.css";
@@ -149,6 +149,7 @@ function Panel({ model, state, frame }: PanelProps) {
         )}
         <ProblemStrip status={state.status} takenAt={taken?.at} onAction={model.act} onRetry={() => model.retry()} />
         {frame.filtering === "search" ? null : warnings}
+        <NoteStrip note={taken?.note} />
         <div class="panes">
           <div class={frame.filtering === "group" ? "list grouped" : "list"} key={frame.tabs?.selected}>
             {overview ? (

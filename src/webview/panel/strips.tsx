@@ -41,6 +41,14 @@ export function ProblemStrip({ status: { problem, state }, takenAt, onRetry, onA
   );
 }
 
+export const NoteStrip = ({ note }: { readonly note: string | undefined }) =>
+  note ? (
+    <div class="strip muted">
+      <Icon name="info" />
+      <p>{note}</p>
+    </div>
+  ) : null;
+
 interface MissingStripProps {
   readonly missing: readonly Sentence[];
   readonly onAction: (action: string, row: string) => void;

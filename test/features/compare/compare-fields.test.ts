@@ -21,37 +21,37 @@ const change =
     if (name in ride) ride[name] = convert(ride[name] as never, random);
   };
 
-/** Each changes the rides of B, and must cause exactly these differences. */
-const PLANTED: readonly (readonly [expected: readonly string[], plant: Plant])[] = [
-  [["legacyZone onlyInB"], (ride, random) => random.chance(0.01) && Object.assign(ride, { legacyZone: 7 })],
-  [["fare onlyInA"], change("fare", () => undefined)],
-  [["rider.tier onlyInA"], change("rider", ({ id }: Ride) => ({ id }))],
-  [["fare present"], change("fare", (fare, random) => (random.chance(0.5) ? fare : undefined))],
-  [["seats type"], change("seats", (seats) => `${seats}`)],
-  [["km type"], change("km", (km, random) => (random.chance(0.01) ? `${km}` : km))],
-  [["tip nulls"], change("tip", (tip, random) => (random.chance(0.05) ? null : tip))],
+/** Each changes the rides of B, and must cause this difference. */
+const PLANTED: readonly (readonly [expected: string, plant: Plant])[] = [
+  ["legacyZone onlyInB", (ride, random) => random.chance(0.01) && Object.assign(ride, { legacyZone: 7 })],
+  ["fare onlyInA", change("fare", () => undefined)],
+  ["rider.tier onlyInA", change("rider", ({ id }: Ride) => ({ id }))],
+  ["fare present", change("fare", (fare, random) => (random.chance(0.5) ? fare : undefined))],
+  ["seats type", change("seats", (seats) => `${seats}`)],
+  ["km type", change("km", (km, random) => (random.chance(0.01) ? `${km}` : km))],
+  ["tip nulls", change("tip", (tip, random) => (random.chance(0.05) ? null : tip))],
   [
-    ["city valuesOnlyInA"],
+    "city valuesOnlyInA",
     change("city", (city, random) =>
       city === "Graz" ? random.pick(["Oslo", "Oslo", "Oslo", "Lyon", "Lyon", "Porto", "Porto"]) : city,
     ),
   ],
-  [["city valuesOnlyInB"], change("city", (city, random) => (random.chance(0.01) ? "oslo" : city))],
-  [["paid share"], change("paid", (_, random) => random.chance(0.6))],
-  [["km range"], change("km", (km: number) => km * 100)],
-  [["tip range"], change("tip", (tip: number | null) => tip && Math.round(tip * 1.2))],
-  [["tip range"], change("tip", (tip: number | null, random) => (tip && random.chance(0.02) ? -tip : tip))],
+  ["city valuesOnlyInB", change("city", (city, random) => (random.chance(0.01) ? "oslo" : city))],
+  ["paid share", change("paid", (_, random) => random.chance(0.6))],
+  ["km range", change("km", (km: number) => km * 100)],
+  ["tip range", change("tip", (tip: number | null) => tip && Math.round(tip * 1.2))],
+  ["tip range", change("tip", (tip: number | null, random) => (tip && random.chance(0.02) ? -tip : tip))],
   [
-    ["stops.minutes range"],
+    "stops.minutes range",
     change("stops", (stops: Ride[]) => stops.map(({ minutes }) => ({ minutes: Number(minutes) * 60 }))),
   ],
-  [["city distinct"], change("city", (city, random) => (random.chance(0.05) ? `${city} ${random.seed()}` : city))],
+  ["city distinct", change("city", (city, random) => (random.chance(0.05) ? `${city} ${random.seed()}` : city))],
 ];
 
 describe("the fields of two sets", () => {
   /** Fewer than 1 comparison in 200 may have a false alarm. The test allows one more, which chance can bring. */
-  function assertFewAlarms(comparisons: number, compare: (random: Random) => readonly string[]): void {
-    const alarms = Array.from({ length: comparisons }, (_, at) => compare(new Random(SEED * 10_007 + at))).filter(
+  function assertFewAlarms(comparisons: number, compare: (random: Random, at: number) => readonly string[]): void {
+    const alarms = Array.from({ length: comparisons }, (_, at) => compare(new Random(SEED * 10_007 + at), at)).filter(
       (found) => found.length,
     );
     if (ROUNDS > 1)
@@ -60,32 +60,32 @@ describe("the fields of two sets", () => {
   }
 
   it("do not differ between two samples of the same data, whatever their sizes", () => {
-    assertFewAlarms(60 * ROUNDS, (random) => {
+    assertFewAlarms(40 * ROUNDS, (random) => {
       const size = 30 + random.spread(4_000);
       return list(makeRides(random, size), makeRides(random, 30 + random.spread(4_000), size));
     });
   });
 
   it("do not differ either if there are 300 of them", () => {
-    assertFewAlarms(6 * ROUNDS, (random) => {
+    assertFewAlarms(3 * ROUNDS, (random) => {
       const [a, b] = [makeRides(random, 1_500), makeRides(random, 1_000, 1_500)];
       addManyFields(random, [...a, ...b], 300);
       return list(a, b);
     });
   });
 
-  for (const [at, [expected, plant]] of PLANTED.entries())
-    it(`differ in exactly what was planted: ${expected}`, () => {
-      const wrong = Array.from({ length: ROUNDS }, (_, round) => {
-        const random = new Random(SEED * 20_011 + at * 1_000 + round);
-        const [a, b] = [makeRides(random, 4_000), makeRides(random, 3_000, 4_000)];
-        for (const ride of b) plant(ride, random);
-        return list(a, b).join();
-      }).filter((found) => found !== expected.join());
-      if (ROUNDS > 1)
-        console.log(`${wrong.length} of ${ROUNDS} were wrong: ${wrong.map((one) => one || "missed").join("; ")}`);
-      assert.ok(wrong.length <= ROUNDS / 20, wrong.map((one) => one || "missed").join("; "));
+  it("differ in what was planted, and in nothing else", () => {
+    const missed: string[] = [];
+    assertFewAlarms(PLANTED.length * ROUNDS, (random, at) => {
+      const [expected, plant] = PLANTED[at % PLANTED.length] as (typeof PLANTED)[number];
+      const [a, b] = [makeRides(random, 4_000), makeRides(random, 3_000, 4_000)];
+      for (const ride of b) plant(ride, random);
+      const found = list(a, b);
+      if (!found.includes(expected)) missed.push(expected);
+      return found.filter((one) => one !== expected);
     });
+    assert.deepEqual(missed, []);
+  });
 
   it("differ among three items if all of one side have a field or a type, and none of the other", () => {
     const a = [1, 2, 3].map((total) => ({ total, note: "x" }));

@@ -61,6 +61,8 @@ interface ContentFacts {
   readonly isLoading?: boolean;
   /** The row that the page opens by itself, such as the worst one. */
   readonly suggested?: string;
+  /** A remark on what the rows cover, above the table. Unlike `missing`, it is no warning. */
+  readonly note?: string;
   readonly scan?: Scan;
   readonly search?: SearchView;
   readonly missing: readonly Sentence[];

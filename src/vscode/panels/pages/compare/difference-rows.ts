@@ -19,10 +19,10 @@ export const ACTIONS = {
 } as const;
 
 const KINDS: Readonly<Record<Difference["kind"], { readonly title: Text; readonly icon: string }>> = {
-  total: { title: text("Total"), icon: "symbol-numeric" },
-  setting: { title: text("Setting"), icon: "settings-gear" },
+  total: { title: text("Total"), icon: "table" },
+  setting: { title: text("Setting"), icon: "settings" },
   item: { title: text("Item"), icon: "key" },
-  field: { title: text("Field"), icon: "symbol-field" },
+  field: { title: text("Field"), icon: "json" },
 };
 
 export const identifyDifference = ({ kind, aspect, path }: Difference): string => `${kind} ${aspect} ${path}`;
@@ -39,7 +39,6 @@ export function buildFrame(
     heading: {
       name: `${names.a} ↔ ${names.b}`,
       icon: "arrow-swap",
-      badge: write.say(text("Comparison")),
       facts: snapshot ? [write.fact(summarize(snapshot))] : [],
       buttons: diff && [{ ...action(ACTIONS.diff, diff, "diff"), hasLabel: true }],
     },
@@ -73,7 +72,8 @@ function explainNoRows(snapshot: ComparisonSnapshot | undefined): Text {
 }
 
 export async function buildTable(write: TableWriter, snapshot: ComparisonSnapshot): Promise<Table> {
-  const { differences, total, takenAt } = snapshot;
+  const { differences, total, takenAt, compared, hint } = snapshot;
+  const scope = [...compared, ...(hint ? [hint] : [])];
   const kinds = write.facet("kind", text("Kind"), {
     rows: differences,
     getValues: ({ kind }) => [kind],
@@ -85,7 +85,8 @@ export async function buildTable(write: TableWriter, snapshot: ComparisonSnapsho
     facets: kinds.options.length > 1 ? [kinds] : [],
     summary: write.say(plural(total, "1 difference", "{0} differences")),
     takenAt,
-    missing: listNotes(write, snapshot),
+    missing: listWarnings(write, snapshot),
+    ...(scope.length > 0 && { note: write.say(scope.reduce(joinSentences)) }),
     ...(total > differences.length && { extent: { text: write.say(cut) }, isPartial: true }),
   };
 }
@@ -109,9 +110,8 @@ function buildRow(write: TableWriter, difference: Difference): PageRow {
   };
 }
 
-/** What was not read, and then what was compared. */
-function listNotes(write: TableWriter, snapshot: ComparisonSnapshot): readonly Sentence[] {
-  const { coverage, state, asksAboutTrace, compared, hint } = snapshot;
+function listWarnings(write: TableWriter, snapshot: ComparisonSnapshot): readonly Sentence[] {
+  const { coverage, state, asksAboutTrace } = snapshot;
   const link = (action: string, label: Text) => ({ link: { label: write.say(label), action, row: "" } });
   const warnings = warningLines(coverage).map(
     (line, at): Sentence => ({
@@ -126,12 +126,7 @@ function listNotes(write: TableWriter, snapshot: ComparisonSnapshot): readonly S
     tone: "warning",
     ...link(ACTIONS.readRest, text("Compare the Rest")),
   };
-  const scope = [...compared, ...(hint ? [hint] : [])];
-  return [
-    ...(state === "paused" ? [pause] : []),
-    ...warnings,
-    ...(scope.length ? [{ text: write.say(scope.reduce(joinSentences)), tone: "muted" as const }] : []),
-  ];
+  return state === "paused" ? [pause, ...warnings] : warnings;
 }
 
 export function exportDifferences(
