@@ -125,7 +125,7 @@ describe("Compare With…", () => {
   it("offers the same prefix in another profile from the palette, and opens a key as a diff", async () => {
     const view = await workbench.view("Redis", { alone: true });
     await view.expand("dev", "db11");
-    await (await view.row("dev", "db11", "driver")).locator(".monaco-icon-label").click();
+    await (await view.row("dev", "db11", "driver:")).locator(".monaco-icon-label").click();
     await panel.has("the keys", (rows) => rows.length === 3);
     await workbench.runCommand("Compare With…");
     await workbench.quickInput.asks("Compare driver: with…");
