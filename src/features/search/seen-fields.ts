@@ -1,4 +1,4 @@
-import { ENTRY_FACTS, type SearchedItem } from "../../core/contract/search";
+import { ENTRY_FACTS, KEY_DELIMITER, KEY_FACTS, type SearchedItem } from "../../core/contract/search";
 import { isTextRow } from "../../core/values/number-format";
 import { openContent, type ValueVisitor, walkValue } from "../fields/walk";
 import { looseText } from "./words";
@@ -33,6 +33,7 @@ export async function seenFields(items: readonly SearchedItem[]): Promise<readon
   for (const item of items) {
     isPadded = isTextRow(item.shape);
     for (const fact of ENTRY_FACTS) if (item.isEntry && item.facts.has(fact)) names.add(fact);
+    for (const fact of KEY_FACTS) if (item.facts.has(fact === "key.prefix" ? KEY_DELIMITER : fact)) names.add(fact);
     for (const role of ["key", "value"] as const)
       if (item[role]) walkValue(await item.decoded(role), { path: role, names: 0 }, visitor);
     for (const { key } of item.headers.slice(0, MAX_NAMES)) names.add(`headers.${looseText(key)}`);

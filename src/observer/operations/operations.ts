@@ -1,6 +1,7 @@
 import * as v from "valibot";
 import type {
   ApiChanges,
+  ApiComparison,
   ApiContent,
   ApiCount,
   ApiDecoded,
@@ -17,6 +18,7 @@ import { JOB_STATES } from "../../core/contract/job-queues";
 import { text } from "../../core/text";
 import { type Description, describe, list, read } from "./browse";
 import type { Call } from "./call";
+import { COMPARE_INPUT } from "./compare-input";
 import { addHints } from "./completeness";
 import { apiHealth } from "./health";
 import { flag, PAGE_SIZE, parseInput, string, strings, wholeNumber } from "./input";
@@ -47,6 +49,7 @@ export interface Results<Link> {
   readonly fields: ApiFields<Link>;
   readonly mark: ApiMark;
   readonly changes: ApiChanges<Link>;
+  readonly compare: ApiComparison<Link>;
 }
 
 export type OperationName = keyof Results<unknown>;
@@ -159,10 +162,13 @@ export const OPERATIONS: { readonly [Name in OperationName]: Operation<Name> } =
     },
     async (call, input) => (await import("./changes")).changes(call, input),
   ),
+  compare: query(
+    operation("address", COMPARE_INPUT, async (call, input) => (await import("./compare")).compare(call, input)),
+  ),
 };
 
-/** Adds what `search`, `count` and `fields` do with their range. */
-function query<Name extends "search" | "count" | "fields">({
+/** Adds what a query does with its range. */
+function query<Name extends "search" | "count" | "fields" | "compare">({
   run,
   ...rest
 }: Operation<NoInfer<Name>>): Operation<Name> {

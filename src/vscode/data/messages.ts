@@ -24,6 +24,7 @@ const query = {
 const message = v.variant("type", [
   v.object({ type: v.literal("ready"), chosen: stored(v.string()) }),
   v.object({ type: v.literal("switchProfile"), showsFields: v.boolean() }),
+  v.object({ type: v.literal("compare") }),
   v.object({ type: v.literal("option"), name: v.string() }),
   v.object({ type: v.picklist(["retry", "map", "remember", "schema", "stopCount", "copyFields", "exportFields"]) }),
   v.object({ type: v.literal("fields"), ...filter, action: v.picklist(["show", "hide", "stop", "rest"]) }),
