@@ -861,7 +861,10 @@ export interface ApiCountGroup {
 }
 
 /** Without `entries`, one stream, list, set or sorted set is read by its entries, and anything else as in `count`. */
-export type FieldsOptions = Omit<CountOptions, "by" | "measure" | "minCount" | "limit" | "engine">;
+export interface FieldsOptions extends Omit<CountOptions, "by" | "measure" | "minCount" | "limit" | "engine"> {
+  /** The language in which the result's `code` has the type of the values. */
+  readonly types?: "json-schema" | "typescript" | "python" | "java" | "go";
+}
 
 export interface ApiFields<Link = Uri> extends ApiCompleteness, ApiOrigin {
   /** The fields in the order of their first appearance, each before those inside it. */
@@ -871,6 +874,8 @@ export interface ApiFields<Link = Uri> extends ApiCompleteness, ApiOrigin {
   /** The paths of the fields whose `distinct` and `top` are estimates. All other figures are exact. */
   readonly estimated: readonly string[];
   readonly oddities: readonly ApiOddity<Link>[];
+  /** With the option `types`: a type that accepts all values that were read. */
+  readonly code?: string;
   readonly coverage: ApiCoverage;
   readonly hint?: string;
 }

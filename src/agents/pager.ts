@@ -12,7 +12,7 @@ const MAX_CHARACTERS = 32_000_000;
 const DEFAULT_ROWS = 20;
 /** The lines that `limit` counts. The others, such as totals, gaps and findings, explain them. */
 const ROW =
-  /^(connection|parent|item|row|hit|field|group|jobQueue|job|lock|quorum|balance|partition|pending|difference) /;
+  /^(connection|parent|item|row|hit|field|code|group|jobQueue|job|lock|quorum|balance|partition|pending|difference) /;
 /** The groups of `changes` summarize its rows. */
 const CHANGE = /^(added|changed|deleted) /;
 

@@ -62,7 +62,15 @@ export const REPORTS: Readonly<Record<ToolName, (call: ToolCall) => Promise<Repo
     return buildReport({ listed: groups.length, ...result }, toLines("group", groups));
   },
   async fields({ run, options }) {
-    const { fields, estimated, oddities, ...result } = await run("fields", options);
+    const { fields, estimated, oddities, code, ...result } = await run("fields", options);
+    if (code !== undefined)
+      return buildReport(
+        result,
+        code
+          .trimEnd()
+          .split("\n")
+          .map((line) => dataLine("code", line)),
+      );
     const lines = fields.map(({ top, min, max, ...field }) =>
       // Stored values stay as they are, and those that occur once say nothing.
       dataLine("field", {

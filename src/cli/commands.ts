@@ -147,12 +147,14 @@ const TABLE = {
     operands: "ADDRESS",
     summary: "List the fields of all items, with their types, values and oddities",
     flags: {
+      "types LANGUAGE": "print the values' type instead: json-schema, typescript, python, java or go",
       ...CONDITIONS,
       entries: QUERY.entries,
       ...FORMAT,
       ...COMMON,
     },
     examples: [
+      "fields kafka://localhost:9092/orders --types typescript",
       "fields kafka://localhost:9092/orders --from 1d",
       "fields redis://localhost/0/user:/ --allow-trace",
       "fields orders.parquet --expression 'total > 100' --json",

@@ -60,7 +60,9 @@ export class Execution implements CommandContext {
         return this.judge(await this.printCount());
       case "fields": {
         const result = await this.call("fields");
-        return this.judge(this.print("fields", result, result.fields));
+        return this.judge(
+          this.print("fields", result, result.code === undefined ? result.fields : [{ code: result.code }]),
+        );
       }
       case "lag":
         return this.checkLag();

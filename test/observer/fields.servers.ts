@@ -111,6 +111,17 @@ describe("the operation fields", () => {
     );
   });
 
+  it("writes the type of the values, also for an agent whose mask hides some", async () => {
+    const { code = "" } = await read(`kafka/topics/${TOPIC}`, { types: "typescript" });
+    assert.match(code, /interface ObserverFields \{[^}]*amount: +number \| string;[^}]*legacyZone\?: +number;/);
+    await redis.mset("login:1", JSON.stringify({ user: "ada", password: "CANARY-hunter2", [JWT]: 1 }));
+    const address = "cluster://p/redis/0/login:/";
+    const { text } = await callTool(observer, "fields", { address, allowTrace: true, types: "typescript" }, NEVER);
+    const lines = pickLines<string>(parseAnswer(text).data.split("\n"), "code").join("\n");
+    assert.match(lines, /password: +unknown;\s+user: +string;/);
+    assert.doesNotMatch(text, /CANARY|eyJ/);
+  });
+
   it("reads one stream by its entries", async () => {
     const pipeline = redis.pipeline();
     for (const id of range(1_500)) pipeline.xadd("events", `${START + id}-0`, "id", id, ...(id < 900 ? [] : ["v", 2]));

@@ -112,6 +112,7 @@ export const TRIALS: Readonly<Record<OperationName, Readonly<Record<string, read
   },
   fields: {
     ...LOCAL_CONDITIONS,
+    types: { provedIn: "test/observer/fields.servers.ts" },
     as: [narrow("hex")],
     // The items of a data file are its rows in any case, and those of one list or stream its entries.
     entries: [{ value: true, beside: { entries: false }, isMet: (_, path) => /^(file:|hdfs)/.test(path) }],

@@ -17,6 +17,15 @@ const MIN_NAMED_SHARE = 0.2;
 export function printFields(result: ApiFields<string>, terminal: Terminal): void {
   const { fields, total, oddities, complete, coverage } = result;
   const { out } = terminal;
+  if (result.code !== undefined) {
+    out.writeLines(
+      result.code
+        .trimEnd()
+        .split("\n")
+        .map((line) => shown(line.replaceAll("\t", "    "))),
+    );
+    return;
+  }
   const estimated = new Set(result.estimated);
   const odd = new Set(oddities.map(({ path }) => path));
   // Separators would break the arithmetic of a script.

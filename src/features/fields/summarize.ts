@@ -112,7 +112,7 @@ function toShape({ counts, items, field }: Level): Shape {
   const members = hasObjects ? [...field.members.values()].filter(({ present }) => present > 0) : [];
   return {
     types: Object.fromEntries(SEEN_TYPES.flatMap((type, index) => (counts[index] ? [[type, counts[index]]] : []))),
-    isInteger: counts[TYPE.number] !== 0 && !values?.hasFraction,
+    isInteger: counts[TYPE.number] !== 0 && !values?.hasFraction && !values?.hasNonInteger,
     isTime: counts[TYPE.string] !== 0 && values?.plainStrings === 0,
     objects: hasObjects ? field.objects : 0,
     members: members.map(({ name, own }) => ({

@@ -112,7 +112,7 @@ export interface Oddity {
 /** The structure of all values at one position. Its counts are numbers of values, not of items. */
 export interface Shape {
   readonly types: Readonly<Partial<Record<SeenType, number>>>;
-  /** True if it has numbers, and none has a fraction. */
+  /** True if it has numbers, and all are written as integers of at most 64 bits. */
   readonly isInteger: boolean;
   /** True if it has strings, and all are ISO 8601 dates or times. */
   readonly isTime: boolean;

@@ -6,6 +6,7 @@ import type { ItemLocation } from "../../core/contract/search";
 import { addCoverage, gap } from "../../core/coverage";
 import { type Text, text } from "../../core/text";
 import type { FieldSummary, FieldsSummary } from "../../features/fields/summary";
+import { nameType, writeType } from "../../features/fields/types/write-type";
 import type { CountedPlace } from "../count/count-place";
 import { keepCount, takeCount } from "../count/paused-counts";
 import { collectPlace } from "../fields/collect-place";
@@ -51,7 +52,7 @@ async function holdsItems({ observer, address, signal }: Call): Promise<boolean>
 async function collectQuery<Link>(
   call: Call<Link>,
   query: Query,
-  { allowTrace }: FieldsInput,
+  { allowTrace, types }: FieldsInput,
   endsAt: number,
 ): Promise<PartialFields<Link>> {
   const { observer, address, frontEnd, mask, screen, render } = call;
@@ -88,13 +89,14 @@ async function collectQuery<Link>(
 
   async function report(coverage: Coverage, signal: AbortSignal): Promise<ApiFields<Link>> {
     const summary = collector.summarize();
-    const examples = summary.fields.flatMap(({ types, oddities }) => [...types, ...oddities]);
+    const examples = summary.fields.flatMap((field) => [...field.types, ...field.oddities]);
     await screen?.prepare(
       examples.flatMap(({ example }) => example?.address ?? []),
       signal,
     );
     return {
       ...exportSummary(summary, call),
+      ...(types && { code: await writeType(summary.shape, types, nameType(screen?.hide(address) ?? address)) }),
       ...apiCoverage(coverage, render),
       ...(hint && { hint: render(hint) }),
       ...apiOrigin(origin),

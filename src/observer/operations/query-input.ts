@@ -1,5 +1,6 @@
 import * as v from "valibot";
 import type { SearchPosition } from "../../core/contract/search";
+import { TYPE_LANGUAGE_IDS } from "../../features/fields/types/languages";
 import { flag, string, wholeNumber } from "./input";
 import { WAIT } from "./wait";
 
@@ -61,7 +62,10 @@ export const COUNT_INPUT = {
 
 const { engine: _engine, ...LOCAL_QUERY_INPUT } = QUERY_INPUT;
 
-export const FIELDS_INPUT = LOCAL_QUERY_INPUT;
+export const FIELDS_INPUT = {
+  ...LOCAL_QUERY_INPUT,
+  types: v.optional(v.picklist(TYPE_LANGUAGE_IDS, `one of ${TYPE_LANGUAGE_IDS.join(", ")}`)),
+};
 
 export const SEARCH_INPUT = {
   ...QUERY_INPUT,

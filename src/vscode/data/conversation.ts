@@ -168,10 +168,16 @@ export class DataConversation {
       case "fields":
         return queries.readFields(message);
       case "copyType":
-        return queries.fields && this.host.copy(await formatType(queries.fields.snapshot, message.id, this.host.title.replace(/\..*/, "")));
+        return (
+          queries.fields &&
+          this.host.copy(await formatType(queries.fields.snapshot, message.id, { path: [this.host.title] }))
+        );
       case "copyFields":
       case "exportFields":
-        return this.deliver(queries.fields && exportFields(queries.fields.snapshot), message.type === "copyFields" ? "copy" : "export");
+        return this.deliver(
+          queries.fields && exportFields(queries.fields.snapshot),
+          message.type === "copyFields" ? "copy" : "export",
+        );
       case "cell":
         return this.actOnCell(table, message, signal);
       case "row": {
@@ -350,8 +356,7 @@ export class DataConversation {
       this.host.post({ type: "failed", problem: { ...problem, retry: translate(text("Try Again")) } });
       return;
     }
-    const what =
-      type.startsWith("export") ? NOT_EXPORTED : type === "remember" ? NOT_REMEMBERED : UNREADABLE;
+    const what = type.startsWith("export") ? NOT_EXPORTED : type === "remember" ? NOT_REMEMBERED : UNREADABLE;
     const failure = isFailure(error) ? error : new Failure({ code: "invalid", what, why: explainError(error) });
     if (type === "row") this.host.post({ type, index: message.index, json: paragraph(failure, translate) });
     else this.host.report(failure);

@@ -1,4 +1,5 @@
 // The Fields tab of pages and data files: what it shows, copies and exports.
+import type { Address } from "../../core/address";
 import type { Coverage } from "../../core/contract/coverage";
 import { coverageOf, gap, isComplete } from "../../core/coverage";
 import { type LocaleContext, render, type Text, text } from "../../core/text";
@@ -6,6 +7,7 @@ import { SECOND_MS } from "../../core/time-units";
 import { formatValue } from "../../core/values/format-value";
 import type { FieldSummary, FieldsSummary } from "../../features/fields/summary";
 import { TYPE_LANGUAGE_IDS, TYPE_LANGUAGES } from "../../features/fields/types/languages";
+import { nameType, writeType } from "../../features/fields/types/write-type";
 import type { ExportedRows } from "../../observer/exports/exported-rows";
 import type { FieldsView } from "../../webview/shared/fields";
 import { FieldRowWriter } from "./field-rows";
@@ -64,15 +66,14 @@ function explainEmpty(snapshot: FieldsSnapshot): Text {
   return snapshot.isFiltered ? text("Nothing matches.") : text("There is nothing here.");
 }
 
-/**
- * The text of an entry of “Copy as Type”.
- * @param name of the place
- */
-export async function formatType({ summary, schema }: FieldsSnapshot, id: string, name: string): Promise<string> {
+/** The text of an entry of “Copy as Type”. */
+export async function formatType(
+  { summary, schema }: FieldsSnapshot,
+  id: string,
+  place: Pick<Address, "path">,
+): Promise<string> {
   const language = TYPE_LANGUAGE_IDS.find((known) => known === id);
-  if (!language) return schema?.content ?? "";
-  const { writeType } = await import("../../features/fields/types/write-type");
-  return writeType(summary.shape, language, name);
+  return language ? writeType(summary.shape, language, nameType(place)) : (schema?.content ?? "");
 }
 
 const listTypes = ({ types }: FieldSummary): string => types.map(({ type, count }) => `${type}: ${count}`).join(", ");

@@ -1,5 +1,5 @@
-// Writes the type of the values that were read. quicktype is large, so callers load this file on demand.
-import { InputData, JSONSchemaInput, quicktypeMultiFile } from "quicktype-core";
+// Writes the type of the values that were read.
+import { type Address, shownPath } from "../../../core/address";
 import type { Shape } from "../summary";
 import { type Dialect, toJsonSchema } from "./json-schema";
 import type { TypeLanguage } from "./languages";
@@ -18,20 +18,30 @@ const WRITERS: Readonly<Record<Exclude<TypeLanguage, "json-schema">, Writer>> = 
   java: { options: {}, lacksUnions: true, join: joinClasses },
 };
 
-/** @param name of the place, such as a topic, which names the type */
+/** The last name of a place, without the extension of a data file. */
+export const nameType = ({ path }: Pick<Address, "path">): string =>
+  shownPath(path.filter(Boolean).slice(-1)).replace(/\.(parquet|orc|avro|[ct]sv|(nd)?jsonl?)(\.\w+)?$/i, "");
+
 export async function writeType(shape: Shape, language: TypeLanguage, name: string): Promise<string> {
   if (language === "json-schema") {
     const schema = { $schema: "https://json-schema.org/draft/2020-12/schema", title: name, ...toJsonSchema(shape) };
     return `${JSON.stringify(schema, undefined, 2)}\n`;
   }
   const { options, lacksUnions, join = (files) => [...files.values()].join("\n") } = WRITERS[language];
-  const schema = JSON.stringify(toJsonSchema(shape, { isClosed: true, lacksUnions }));
+  // A tombstone has no value that a program would parse.
+  const schema = toJsonSchema({ ...shape, types: { ...shape.types, null: 0 } }, { isClosed: true, lacksUnions });
+  // Otherwise, TypeScript would have no name for a value of several types.
+  const rendererOptions = {
+    ...options,
+    ...(language === "typescript" && { "explicit-unions": Array.isArray(schema.type) }),
+  };
+  const { InputData, JSONSchemaInput, quicktypeMultiFile } = await import("quicktype-core");
   const input = new JSONSchemaInput(undefined);
   // quicktype reads a name as a URI.
-  await input.addSource({ name: name.replace(/[^\p{L}\d]+/gu, " ").trim() || "Value", schema });
+  await input.addSource({ name: name.replace(/[^\p{L}\d]+/gu, " ").trim() || "Value", schema: JSON.stringify(schema) });
   const inputData = new InputData();
   inputData.addInput(input);
-  const files = await quicktypeMultiFile({ inputData, lang: language, rendererOptions: options });
+  const files = await quicktypeMultiFile({ inputData, lang: language, rendererOptions });
   return `${join(new Map([...files].map(([file, { lines }]) => [file, lines.join("\n")]))).trim()}\n`;
 }
 

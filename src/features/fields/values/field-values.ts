@@ -59,6 +59,8 @@ const mayBeTime = (bytes: Uint8Array, start: number, end: number): boolean =>
  */
 export class FieldValues {
   hasFraction = false;
+  /** True if a number is written as `20.0` or `1e3`, or is beyond 64 bits, which a reader of integers refuses. */
+  hasNonInteger = false;
   /** The number of strings that are no times. */
   plainStrings = 0;
   private readonly counts: ValueCounts;
@@ -135,6 +137,7 @@ export class FieldValues {
     if (value < this.minDouble) this.minDouble = value;
     if (value > this.maxDouble) this.maxDouble = value;
     if (!Number.isInteger(value)) this.hasFraction = true;
+    else if (Math.abs(value) > Number.MAX_SAFE_INTEGER) this.hasNonInteger = true;
     this.measure(value, weight);
   }
 
@@ -143,6 +146,7 @@ export class FieldValues {
     if (Number.isSafeInteger(double)) this.addDouble(double, weight, item);
     else if (Math.abs(double) > MAX_INTEGER) this.addDigits(`${value}`, weight, item);
     else {
+      if (BigInt.asIntN(64, value) !== value) this.hasNonInteger = true;
       hash.ofNumber(double, SALTS.number + 256 * Number(value - BigInt(double)));
       const entry = this.counts.add(hash.high, hash.low, weight, item);
       if (entry >= 0) this.counts.keep(entry, toKept("number", value));
@@ -164,6 +168,7 @@ export class FieldValues {
       else return false;
     }
     if (first === end || (bytes[first] === ZERO && end - first > 1 && point !== first + 1)) return false;
+    if (point >= 0) this.hasNonInteger = true;
     if (end - first > MAX_PLAIN_DIGITS) {
       const digits = bytes.toString("latin1", start, end);
       if (point < 0 && end - first <= MAX_KEPT_LENGTH) this.addInteger(BigInt(digits), weight, item);
@@ -178,6 +183,7 @@ export class FieldValues {
   /** Adds a number with any number of digits. */
   addDigits(digits: string, weight: number, item: number): void {
     const double = Number(digits);
+    this.hasNonInteger ||= Math.abs(double) > 2 ** 63 || /[.e]/i.test(digits);
     const isShort = digits.length <= MAX_PLAIN_DIGITS && double !== 0 && Number.isFinite(double);
     const isLarge = Math.abs(double) > Number.MAX_SAFE_INTEGER && Math.abs(double) <= MAX_INTEGER;
     const [integer] = (isLarge && /^[-+]?\d+(?=\.?0*$)(?!\d)/.exec(digits)) || [];

@@ -1,5 +1,5 @@
 // Adds the Fields tab to a page whose first tab lists items.
-import { type Address, shownPath } from "../../../../../core/address";
+import type { Address } from "../../../../../core/address";
 import { hasConditions } from "../../../../../core/contract/search";
 import { coverageOf, warningLines } from "../../../../../core/coverage";
 import { type Text, text } from "../../../../../core/text";
@@ -92,8 +92,8 @@ function createTab<S>(first: PageTab<S>, source: FieldsSource<S>): PageTab<WithF
     exported: (snapshot) =>
       snapshot.fields ? exportFields(describe(snapshot, snapshot.fields)) : { header: [], lines: [] },
     async act(_action, id, address, snapshot) {
-      const name = shownPath(address.path.filter(Boolean).slice(-1));
-      if (snapshot?.fields) await source.host.copy?.(await formatType(describe(snapshot, snapshot.fields), id, name));
+      if (snapshot?.fields)
+        await source.host.copy?.(await formatType(describe(snapshot, snapshot.fields), id, address));
     },
   };
 }
