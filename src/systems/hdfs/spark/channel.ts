@@ -1,6 +1,6 @@
-// The calls of gRPC over one socket of the dialer.
+// The calls of gRPC over the sockets of the dialer.
 
-import { type ClientHttp2Session, connect } from "node:http2";
+import { type ClientHttp2Session, type ClientHttp2Stream, connect, constants } from "node:http2";
 import type { Socket } from "node:net";
 import { Readable } from "node:stream";
 import { type DescMethodStreaming, fromBinary, toBinary } from "@bufbuild/protobuf";
@@ -9,6 +9,7 @@ import { Code, ConnectError } from "@connectrpc/connect";
 import { createGrpcTransport } from "@connectrpc/connect-node";
 import { noteActivity } from "../../../core/activity";
 import type { SentLog } from "../../../core/contract/sent";
+import { SharedTask } from "../../kit/recent-cache";
 import { allowSpark, type SparkMethod } from "../allowed";
 
 /** The most bytes of all responses to one call. Spark's own limit for one message is the same. */
@@ -26,22 +27,30 @@ const describeMethod = (name: SparkMethod) =>
     output: EmptySchema,
   }) as unknown as DescMethodStreaming<typeof EmptySchema, typeof EmptySchema>;
 
-export class Channel {
-  private readonly http: ClientHttp2Session;
+/** A connection that has got a GOAWAY finishes the calls that it has accepted, and takes no new ones. */
+interface Link {
+  readonly http: ClientHttp2Session;
+  isRetired: boolean;
+}
 
-  /** @param origin Such as `https://spark.example.com:443`. The socket has its TLS already. */
+export class Channel {
+  private link: Link;
+  private readonly links = new Set<Link>();
+  private readonly dials = new SharedTask<void>();
+  private isClosed = false;
+
+  /**
+   * @param origin Such as `https://spark.example.com:443`. Each socket has its TLS already.
+   * @param dial Opens a further socket, after a gateway has retired the last one.
+   */
   constructor(
     socket: Socket,
+    private readonly dial: (signal: AbortSignal) => Promise<Socket>,
     private readonly origin: string,
     private readonly headers: Readonly<Record<string, string>>,
     private readonly sent: SentLog | undefined,
   ) {
-    const settings = { initialWindowSize: WINDOW_BYTES };
-    this.http = connect(origin, { createConnection: () => socket, settings }, (http) => {
-      if (!http.destroyed) http.setLocalWindowSize(WINDOW_BYTES);
-    });
-    // Each call gets the error too.
-    this.http.on("error", () => {});
+    this.link = this.attach(socket);
   }
 
   /** Sends one message, and passes on each response. Rejects with a `ConnectError`. */
@@ -50,8 +59,12 @@ export class Channel {
     request: Uint8Array,
     take: (response: Uint8Array) => void,
     signal: AbortSignal,
+    isRepeat = false,
   ): Promise<void> {
     allowSpark(method);
+    if (this.link.isRetired) await this.dials.run(signal, () => this.redial(signal));
+    const { link } = this;
+    let stream: ClientHttp2Stream | undefined;
     const { origin, host } = new URL(this.origin);
     const transport = createGrpcTransport({
       baseUrl: origin,
@@ -59,7 +72,10 @@ export class Channel {
       readMaxBytes: MAX_RESPONSE_BYTES,
       sessionManager: {
         authority: origin,
-        request: async (verb, path, headers) => this.http.request({ ...headers, ":method": verb, ":path": path }),
+        request: async (verb, path, headers) => {
+          stream = link.http.request({ ...headers, ":method": verb, ":path": path });
+          return stream;
+        },
         notifyResponseByteRead: () => noteActivity(signal),
       },
     });
@@ -78,11 +94,35 @@ export class Channel {
     } catch (error) {
       const isRefused = error instanceof ConnectError && error.isWireError;
       end?.({ outcome: isRefused ? "refused" : "unanswered", ...bytes, ...(isRefused && { code: `${error.code}` }) });
-      throw error;
+      // A call that has crossed a GOAWAY has not been processed.
+      const hasCrossed = link.isRetired && (!stream || stream.rstCode === constants.NGHTTP2_REFUSED_STREAM);
+      if (!hasCrossed || isRepeat) throw error;
+      await this.call(method, request, take, signal, true);
     }
   }
 
   close(): void {
-    this.http.destroy();
+    this.isClosed = true;
+    for (const { http } of this.links) http.destroy();
+  }
+
+  private async redial(signal: AbortSignal): Promise<void> {
+    this.link = this.attach(await this.dial(signal));
+    if (this.isClosed) this.close();
+  }
+
+  private attach(socket: Socket): Link {
+    const settings = { initialWindowSize: WINDOW_BYTES };
+    const http = connect(this.origin, { createConnection: () => socket, settings }, () => {
+      if (!http.destroyed) http.setLocalWindowSize(WINDOW_BYTES);
+    });
+    const link: Link = { http, isRetired: false };
+    this.links.add(link);
+    // Each call gets the error too.
+    http.on("error", () => {}).once("close", () => this.links.delete(link));
+    http.once("goaway", (code) => {
+      link.isRetired = code === constants.NGHTTP2_NO_ERROR;
+    });
+    return link;
   }
 }

@@ -3,7 +3,7 @@
 import { randomUUID } from "node:crypto";
 import { ConnectError } from "@connectrpc/connect";
 import { tableFromIPC } from "@uwdata/flechette";
-import { noteActivity } from "../../../core/activity";
+import { combineSignals, getLastActivity, noteActivity } from "../../../core/activity";
 import type { Server } from "../../../core/contract/server";
 import type { SparkField, SparkProgress, SparkRelation, SparkRow, SparkSession } from "../../../core/contract/spark";
 import type { SessionContext } from "../../../core/contract/system";
@@ -25,6 +25,10 @@ const INTERRUPT_ALL = 1;
 const TIME_ZONE = "spark.sql.session.timeZone";
 /** How often a call that waits for a job checks that the server still responds. gRPC servers forbid frequent pings. */
 const CHECK_INTERVAL_MS = 5_000;
+/** A gateway may fail one check, as during a reload. */
+const MIN_FAILED_CHECKS = 2;
+/** The field `server_side_session_id` in the responses of `AnalyzePlan` and `ExecutePlan`. Spark 3.5 has none. */
+const SERVER_SESSION_FIELD = 15;
 /** How long `close` waits for the server, since a command line waits with it. */
 const MAX_CLOSE_MS = 3_000;
 /** Without these, 64-bit integers, decimals and microseconds would be rounded to doubles. */
@@ -53,12 +57,14 @@ export async function openSparkSession(
       fix: text("Add {0} to the field “spark”, or remove the token.", "/;use_ssl=true"),
       field: "spark",
     });
-  const socket = await withDeadline(name, context.timeout(), signal, (inner) => context.dial(server, inner)).catch(
-    (error: unknown) => Promise.reject(toSparkFailure(error, name, server.fields)),
+  const dial = (outer: AbortSignal) =>
+    withDeadline(name, context.timeout(), outer, (inner) => context.dial(server, inner));
+  const socket = await dial(signal).catch((error: unknown) =>
+    Promise.reject(toSparkFailure(error, name, server.fields)),
   );
   const origin = `${address.usesTls ? "https" : "http"}://${formatHostPort(address)}`;
   const headers = { ...address.headers, ...(token && { authorization: `Bearer ${token.trim()}` }) };
-  const session = new Session(new Channel(socket, origin, headers, context.sent), name, options);
+  const session = new Session(new Channel(socket, dial, origin, headers, context.sent), name, options);
   try {
     await session.begin(settings, signal);
     return session;
@@ -74,6 +80,7 @@ class Session implements SparkSession {
   private readonly identity: readonly Uint8Array[];
   /** True once a call was given up, whose job may still be running. */
   private mayHaveJob = false;
+  private serverSession = "";
 
   constructor(
     private readonly channel: Channel,
@@ -159,14 +166,11 @@ class Session implements SparkSession {
     signal: AbortSignal,
     take: (response: Fields) => void,
   ): Promise<void> {
+    let jobSignal = signal;
     const watch = (stop: (failure: Failure) => void, inner: AbortSignal) => {
-      const timer = setInterval(() => {
-        this.readVersion(inner).then(
-          () => noteActivity(signal),
-          (error: unknown) => isFailure(error) && stop(error),
-        );
-      }, CHECK_INTERVAL_MS);
-      return () => clearInterval(timer);
+      // The activity of this signal is the job's alone, without that of the checks.
+      jobSignal = combineSignals(inner);
+      return this.watchJob(jobSignal, inner, stop);
     };
     const noteJob = () => {
       this.mayHaveJob = true;
@@ -174,7 +178,7 @@ class Session implements SparkSession {
     // `close` may be called before this call has seen the abort.
     signal.addEventListener("abort", noteJob);
     try {
-      await endable(this.name, signal, (inner) => this.send(method, request, inner, take), watch);
+      await endable(this.name, signal, () => this.send(method, request, jobSignal, take), watch);
     } catch (error) {
       noteJob();
       throw error;
@@ -183,16 +187,50 @@ class Session implements SparkSession {
     }
   }
 
+  /** A job is lost only if it has been silent for the timeout, and the checks have failed meanwhile. */
+  private watchJob(job: AbortSignal, signal: AbortSignal, stop: (failure: Failure) => void): () => void {
+    let checkedAt = performance.now();
+    let failures: number[] = [];
+    const pass = () => {
+      checkedAt = performance.now();
+      noteActivity(signal);
+    };
+    const fail = (error: unknown) => {
+      const now = performance.now();
+      const aliveAt = Math.max(checkedAt, getLastActivity(job));
+      failures = [...failures.filter((at) => at > aliveAt), now];
+      const isLost = failures.length >= MIN_FAILED_CHECKS && now - aliveAt >= this.options.context.timeout();
+      if (isLost && isFailure(error)) stop(error);
+    };
+    const timer = setInterval(() => this.readVersion(signal).then(pass, fail), CHECK_INTERVAL_MS);
+    return () => clearInterval(timer);
+  }
+
+  /** A server that does not know our session creates a new one, which lacks our settings and would answer differently. */
+  private checkServerSession(response: Fields): void {
+    const id = response.string(SERVER_SESSION_FIELD);
+    this.serverSession ||= id;
+    if (!id || id === this.serverSession) return;
+    throw new Failure({
+      code: "closed",
+      what: text("{0} has lost the session, as after a restart.", this.name),
+      fix: text("Run the query again."),
+    });
+  }
+
   private async send(
     method: SparkMethod,
     request: readonly Uint8Array[],
     signal: AbortSignal,
     take: (response: Fields) => void,
   ): Promise<void> {
-    const read = (response: Uint8Array) => {
+    const read = (bytes: Uint8Array) => {
       try {
-        take(new Fields(response));
+        const response = new Fields(bytes);
+        if (method === "AnalyzePlan" || method === "ExecutePlan") this.checkServerSession(response);
+        take(response);
       } catch (error) {
+        if (isFailure(error)) throw error;
         throw new ConnectError(error instanceof Error ? error.message : "");
       }
     };

@@ -2,14 +2,23 @@
 
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { createServer, type Http2Server, type IncomingHttpHeaders, type ServerHttp2Stream } from "node:http2";
+import {
+  constants,
+  createServer,
+  type Http2Server,
+  type IncomingHttpHeaders,
+  type ServerHttp2Stream,
+} from "node:http2";
 import { type AddressInfo, connect } from "node:net";
+import { mock } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import { secretKeys } from "../../../../src/connections/secret-keys";
 import type { Connection, SessionContext } from "../../../../src/core/contract/system";
 import { splitSparkToken } from "../../../../src/core/frameworks/spark-names";
 import { english, render } from "../../../../src/core/text";
 import { hdfsSpark } from "../../../../src/systems/hdfs/spark/source";
 import { hdfs } from "../../../../src/systems/hdfs/system";
+import { eventually } from "../../../support/eventually";
 import { Random } from "../../../support/random";
 import { NEVER } from "../../../support/session";
 
@@ -63,6 +72,9 @@ describe("the client of Spark Connect", () => {
   let execute: (stream: ServerHttp2Stream) => void;
   let seen: IncomingHttpHeaders[];
   let dials: number;
+  /** Takes the place of the usual response to all other calls. */
+  let answer: ((stream: ServerHttp2Stream) => void) | undefined;
+  let timeoutMs: number;
 
   const frame = (content: Buffer, length = content.length) =>
     Buffer.concat([Buffer.from([0, 0, 0, length >> 8, length & 255]), content]);
@@ -72,11 +84,12 @@ describe("the client of Spark Connect", () => {
   }
 
   beforeEach(async () => {
-    [seen, dials] = [[], 0];
+    [seen, dials, answer, timeoutMs] = [[], 0, undefined, 120_000];
     server = createServer().on("stream", (stream, headers) => {
       seen.push(headers);
       stream.on("error", () => {}).resume();
       if (headers[":path"]?.endsWith("ExecutePlan")) execute(stream);
+      else if (answer) answer(stream);
       else respond(stream, frame(Buffer.alloc(0)));
     });
     await once(server.listen(0, "127.0.0.1"), "listening");
@@ -90,7 +103,7 @@ describe("the client of Spark Connect", () => {
       const socket = connect((server.address() as AddressInfo).port, "127.0.0.1");
       return once(socket, "connect").then(() => socket);
     };
-    const context = { dial, secret: async () => token, timeout: () => 120_000 } as unknown as SessionContext;
+    const context = { dial, secret: async () => token, timeout: () => timeoutMs } as unknown as SessionContext;
     return hdfsSpark({ url: URL, spark }, context, async () => undefined).open({}, NEVER);
   }
 
@@ -135,6 +148,103 @@ describe("the client of Spark Connect", () => {
       stream.end("<html>");
     };
     await assert.rejects(run(), { code: "authentication" });
+  });
+
+  describe("during a job", () => {
+    const CHECK_INTERVAL_MS = 5_000;
+    /** An `ExecutePlanResponse` with the progress of one stage of one task. */
+    const PROGRESS = frame(Buffer.from([146, 1, 4, 10, 2, 16, 1]));
+    const refuse = (stream: ServerHttp2Stream) => stream.respond({ ":status": 503 }, { endStream: true });
+    const listMethods = () => seen.map((headers) => headers[":path"]?.split("/").at(-1));
+
+    beforeEach(() => mock.timers.enable({ apis: ["setInterval"] }));
+    afterEach(() => mock.timers.reset());
+
+    async function startJob() {
+      const session = await open("sc://localhost");
+      const started = new Promise<ServerHttp2Stream>((resolve) => {
+        execute = resolve;
+      });
+      let reports = 0;
+      const outcome = session
+        .run(PLAN, NEVER, () => reports++)
+        .catch(({ code }) => code)
+        .finally(() => session.close());
+      const job = await started;
+      job.respond({ ":status": 200, "content-type": "application/grpc" }, { waitForTrailers: true });
+      job.on("wantTrailers", () => job.sendTrailers({ "grpc-status": "0" }));
+      const report = async () => {
+        const before = reports;
+        job.write(PROGRESS);
+        await eventually("the progress", () => reports > before || job.closed);
+      };
+      return { job, outcome, report };
+    }
+
+    /** Resolves when the client has dealt with the response to a check. */
+    async function check(respondToIt: (stream: ServerHttp2Stream) => void): Promise<void> {
+      await new Promise((resolve) => {
+        answer = (stream) => respondToIt(stream.once("close", resolve));
+        mock.timers.tick(CHECK_INTERVAL_MS);
+      });
+      answer = undefined;
+      await sleep(50);
+    }
+
+    it("lets the job finish after a gateway's GOAWAY, and dials again for further calls", async () => {
+      const { job, outcome, report } = await startJob();
+      job.session?.goaway();
+      await report();
+      await check((stream) => respond(stream, frame(Buffer.alloc(0))));
+      job.end();
+      assert.deepEqual([await outcome, dials], [[], 2]);
+    });
+
+    it("interrupts a job that fails after a GOAWAY", async () => {
+      const { job, outcome, report } = await startJob();
+      job.session?.goaway();
+      await report();
+      job.close(constants.NGHTTP2_INTERNAL_ERROR);
+      assert.deepEqual([await outcome, listMethods().at(-1)], ["closed", "Interrupt"]);
+    });
+
+    it("repeats a call that has crossed a GOAWAY", async () => {
+      execute = (first) => {
+        execute = (second) => respond(second, frame(Buffer.alloc(0)));
+        first.session?.goaway(constants.NGHTTP2_NO_ERROR, (first.id ?? 0) - 2);
+      };
+      assert.deepEqual([await run(), dials], [[], 2]);
+    });
+
+    for (const [title, respondToIt] of [
+      ["with 503", refuse],
+      ["not at all", () => {}],
+    ] as const)
+      it(`keeps a job that sends progress, although the checks are answered ${title}`, async () => {
+        const { job, outcome, report } = await startJob();
+        timeoutMs = 20;
+        for (let round = 0; round < 3; round++) {
+          await check(respondToIt);
+          await report();
+        }
+        job.end();
+        assert.deepEqual(await outcome, []);
+      });
+
+    it("gives up a silent job when its checks keep failing", async () => {
+      const { outcome } = await startJob();
+      await check(refuse);
+      timeoutMs = 20;
+      await check(refuse);
+      assert.match(await outcome, /^(unavailable|timeout)$/);
+    });
+
+    it("takes no result from another session of the server", async () => {
+      const inSession = (id: string) => frame(Buffer.from([122, 1, id.charCodeAt(0)]));
+      answer = (stream) => respond(stream, inSession("a"));
+      execute = (stream) => respond(stream, inSession("b"));
+      await assert.rejects(run(), /has lost the session/);
+    });
   });
 
   it("fails cleanly on damaged messages and Arrow batches", async () => {
