@@ -72,6 +72,7 @@ describe("a job on Spark", () => {
       "spark.connect.authenticate.token": TOKEN,
       "spark.connect.progress.reportInterval": "200ms",
       "spark.sql.files.maxPartitionBytes": "4m",
+      "spark.sql.execution.arrow.compression.codec": "zstd",
     };
     spark = await startOwnSpark({ ...TWO_EXECUTORS, settings });
     await write("orders/day=01/a.csv", "id,city,total\n1,Oslo,5.50\n2,Lyon,7.25\n");

@@ -31,6 +31,8 @@ export const SESSION_SETTINGS = {
   "spark.sql.legacy.parquet.nanosAsLong": "true",
   // Otherwise, a row with too few or too many cells would go unnoticed.
   "spark.sql.csv.parser.columnPruning.enabled": "false",
+  // Since Spark 4.1, this also applies to the batches of Connect, which we read only without compression.
+  "spark.sql.execution.arrow.compression.codec": "none",
 };
 
 export interface SparkJob {
