@@ -140,6 +140,18 @@ services:
   const broker = (id: number, ports: string, listeners: string) => `
   k${id}: {image: apache/kafka, ports: [${ports}], environment: {KAFKA_ZOOKEEPER_CONNECT: z, KAFKA_ADVERTISED_LISTENERS: "${listeners}"}}`;
 
+  it("takes brokers with a ZooKeeper or a controller at localhost for separate clusters", async () => {
+    for (const name of ["ZOOKEEPER_CONNECT", "CONTROLLER_QUORUM_BOOTSTRAP_SERVERS"]) {
+      const brokers = [1, 2].map((id) => broker(id, `"909${id}:909${id}"`, `OUT://localhost:909${id}`));
+      const yaml = `services:${brokers.join("")}`.replaceAll("ZOOKEEPER_CONNECT: z", `${name}: "localhost:2181"`);
+      const { values } = await importProject({ "compose.yml": yaml });
+      assert.deepEqual(
+        values.map((one) => one.brokers),
+        [["localhost:9091"], ["localhost:9092"]],
+      );
+    }
+  });
+
   it("gives the line that publishes a port", async () => {
     const { unpublished } = await importProject({
       "compose.yml": `services:${broker(1, "", "IN://k1:1,OUT://localhost:2")}\n  cache: {image: redis, ports: [6379]}`,

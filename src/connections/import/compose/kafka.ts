@@ -15,13 +15,15 @@ interface Listener {
 
 const setting = (service: Service, name: string) => service.variable(`KAFKA_CFG_${name}`, `KAFKA_${name}`);
 
-/** Brokers with the same value belong to one cluster. */
+/** Brokers with the same value belong to one cluster. In each container, `localhost` means that container itself. */
 const identifyCluster = (service: Service): string =>
-  setting(service, "ZOOKEEPER_CONNECT") ??
-  setting(service, "CONTROLLER_QUORUM_VOTERS")?.replace(/localhost|127\.0\.0\.1/, service.name) ??
-  setting(service, "CONTROLLER_QUORUM_BOOTSTRAP_SERVERS") ??
-  service.flag("--seeds")?.split(":")[0] ??
-  service.name;
+  (
+    setting(service, "ZOOKEEPER_CONNECT") ??
+    setting(service, "CONTROLLER_QUORUM_VOTERS") ??
+    setting(service, "CONTROLLER_QUORUM_BOOTSTRAP_SERVERS") ??
+    service.flag("--seeds")?.split(":")[0] ??
+    service.name
+  ).replace(/(?<![\w.-])(?:localhost|127\.0\.0\.1)(?![\w.-])/g, () => service.name);
 
 /** The connection to a broker's whole cluster. */
 export function kafkaCluster(service: Service, all: readonly Service[]): readonly FoundConnection[] {
