@@ -84,6 +84,9 @@ const KAFKA_STREAMS: ClientLibrary = {
   settings: { ...JAVA.settings, leave: "close(CloseOptions.groupMembershipOperation(LEAVE_GROUP))" },
 };
 
+/** With `group.protocol=streams`, it leaves at every close. */
+const KAFKA_STREAMS_PROTOCOL: ClientLibrary = { ...KAFKA_STREAMS, staysAfterClose: false, settings: JAVA.settings };
+
 /** Its `CONFIGURATION.md`. It stores an offset as it hands out the record, and commits it from a native thread. */
 const LIBRDKAFKA: ClientLibrary = {
   name: "librdkafka",
@@ -234,6 +237,8 @@ const BY_ASSIGNOR = new Map<unknown, ClientLibrary>([
 
 /** What a member shows of its library, besides its client ID. */
 export interface ClientSigns {
+  /** The protocol of its group, such as `classic` or `streams`. */
+  readonly groupType?: string;
   readonly assignor?: unknown;
   /** That of a static member, with which Java's default client ID ends instead of a number. */
   readonly instanceId?: string;
@@ -246,6 +251,7 @@ const hasJavaId = (clientId: string, instanceId?: string): boolean =>
   (Boolean(instanceId) && clientId.startsWith("consumer-") && clientId.endsWith(`-${instanceId}`));
 
 export function identifyLibrary(clientId: string, signs: ClientSigns = {}): ClientLibrary {
+  if (signs.groupType === "streams") return KAFKA_STREAMS_PROTOCOL;
   const found = BY_ASSIGNOR.get(signs.assignor) ?? BY_CLIENT_ID.find(([pattern]) => pattern.test(clientId))?.[1];
   return found ?? (hasJavaId(clientId, signs.instanceId) && !signs.imitatesJava ? JAVA : UNKNOWN);
 }

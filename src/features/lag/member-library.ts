@@ -4,8 +4,9 @@ import type { HandlerLimit, PastMember } from "../../core/contract/lag-past";
 import { type ClientLibrary, identifyLibrary } from "../../core/frameworks/kafka-clients";
 import { type Text, text } from "../../core/text";
 
-export const findLibrary = (member: PastMember | undefined): ClientLibrary =>
-  identifyLibrary(member?.client ?? "", member);
+/** @param groupType See `GroupSample.type`. */
+export const findLibrary = (member: PastMember | undefined, groupType?: string): ClientLibrary =>
+  identifyLibrary(member?.client ?? "", { ...member, groupType });
 
 /** The library of a group's present members. It is unknown if they use several. */
 export function findGroupLibrary({ members = [], assignor }: GroupSample): ClientLibrary {

@@ -165,11 +165,16 @@ describe("the record at a breakpoint", () => {
 
 describe("the remarks on a client", () => {
   /** A group whose members followed each other at seconds 100 and 200, after a record at second 0 if there is one. */
-  function remark(members: readonly Partial<PastMember>[], hasRecord = false, present?: readonly MemberSample[]) {
+  function remark(
+    members: readonly Partial<PastMember>[],
+    hasRecord = false,
+    present?: readonly MemberSample[],
+    type?: string,
+  ) {
     const now = toTime(210);
     const stays = members.map((more, n) => ({ id: `m${n}`, client: JAVA, host: "h", sessionMs: 45_000, ...more }));
     const row = partition(hasRecord ? { end: 1n } : [5, 5], "orders", 0);
-    const sample: GroupSample = group([row], { ...STABLE, members: present });
+    const sample: GroupSample = { ...group([row], { ...STABLE, members: present }), ...(type && { type }) };
     const log = new ActivityLog(now);
     log.observe({ ...sample, members: undefined }, now);
     const rosters = stays.map((one, n) => ({
@@ -190,6 +195,11 @@ describe("the remarks on a client", () => {
     assert.match(restart({ client: "kgo" }), /kgo\.SessionTimeout of 45 s\. Call Close\(\) on exit/);
     for (const member of [{ client: STREAMS }, { client: "app", assignor: "stream" }])
       assert.match(restart(member), /Kafka Streams stays in the group after a plain close.*CloseOptions.*LEAVE_GROUP/);
+  });
+
+  it("know that Kafka Streams leaves at a plain close with the protocol streams", () => {
+    const { said } = remark([{ client: STREAMS }, { client: STREAMS }], false, undefined, "streams");
+    assert.match(said, /If a process ends without leaving, .* Call close\(\) on exit/);
   });
 
   it("leave a static member alone that has taken its own place", () => {

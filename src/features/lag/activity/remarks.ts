@@ -63,8 +63,8 @@ const findLastLeave = ({ stays, now }: RemarkFacts): Stay | undefined =>
   stays.filter(({ leftAt }) => isRecent(leftAt, now)).sort((one, other) => (other.leftAt ?? 0) - (one.leftAt ?? 0))[0];
 
 /** Says why Kafka waits for a member whose process has ended. */
-function explainSession({ member }: Stay): Text {
-  const library = findLibrary(member);
+function explainSession({ member }: Stay, { type }: GroupSample): Text {
+  const library = findLibrary(member, type);
   const { leave } = library.settings;
   const session = member?.sessionMs
     ? text("{0} of {1}", nameLimit(library, "session"), duration(member.sessionMs))
@@ -93,7 +93,8 @@ function explainSession({ member }: Stay): Text {
       );
 }
 
-function describeAwaited({ sample: { phase, members = [] }, stays }: RemarkFacts): Text | undefined {
+function describeAwaited({ sample, stays }: RemarkFacts): Text | undefined {
+  const { phase, members = [] } = sample;
   const earlier = stays.filter(
     (stay) => !stay.leftAt && members.some(({ id, isOutdated = true }) => id === stay.id && isOutdated),
   );
@@ -102,7 +103,7 @@ function describeAwaited({ sample: { phase, members = [] }, stays }: RemarkFacts
     "A new member is joining, and the rebalance also needs {0}.",
     abbreviateNames(earlier.map(nameStay)),
   );
-  return joinSentences(fact, explainSession(earlier[0]));
+  return joinSentences(fact, explainSession(earlier[0], sample));
 }
 
 /** A member that leaves by itself empties its group before the next one comes. */
@@ -113,7 +114,7 @@ function describeReplaced(facts: RemarkFacts): Text | undefined {
   // A static member keeps its place on purpose, and its successor takes it without a wait.
   if (gone.member?.instanceId && gone.member.instanceId === next.member?.instanceId) return undefined;
   const fact = text("{0} was still in the group when {1} came.", nameStay(gone), nameStay(next));
-  return joinSentences(fact, explainSession(gone));
+  return joinSentences(fact, explainSession(gone, facts.sample));
 }
 
 export const listIdle = ({ phase, members = [] }: GroupSample) =>
