@@ -158,11 +158,18 @@ export const PROGRAMS = [
     brew: "wine-stable",
   },
   {
+    id: "runc",
+    name: "runc, catatonit, iptables and iproute2",
+    look: absentHelpers("runc", "catatonit", "iptables", "ip"),
+    debian: ["runc", "catatonit", "iptables", "iproute2"],
+    brew: "runc",
+  },
+  {
     id: "podman",
-    name: "Podman with runc, Netavark and iptables",
-    look: podmanProblem,
-    // Podman only recommends most of these, and would choose crun.
-    debian: ["podman", "runc", "netavark", "aardvark-dns", "catatonit", "iptables", "iproute2"],
+    name: "Podman with Netavark",
+    look: absentHelpers("podman", "netavark", "aardvark-dns"),
+    // Podman only recommends the last two, and would choose crun.
+    debian: ["podman", "runc", "netavark", "aardvark-dns"],
     brew: "podman",
   },
   {
@@ -281,12 +288,14 @@ function redisProblem() {
   return version && Number(version) < OLDEST_REDIS ? `this is ${version}` : undefined;
 }
 
-/** Podman's helpers are not on the PATH, and after `sudo` the administrator's commands may not be either. */
-function podmanProblem() {
+/**
+ * An engine's helpers are not on the PATH, and after `sudo` the administrator's commands may not be either.
+ * @param {string[]} names
+ */
+function absentHelpers(...names) {
   const folders = ["/usr/sbin", "/usr/lib/podman", "/usr/libexec/podman"];
   const isInstalled = (name) => onPath(name) || folders.some((folder) => isExecutable(join(folder, name)));
-  const helpers = ["runc", "netavark", "aardvark-dns", "iptables", "ip"];
-  return absent("podman", "catatonit")() ?? (helpers.every(isInstalled) ? undefined : "");
+  return () => (names.every(isInstalled) ? undefined : "");
 }
 
 /** A venv brings a pip of its own. */

@@ -8,10 +8,10 @@ export function listHierarchies(): string[] {
   return [...mounts.matchAll(/^\S+ (\S+) cgroup2? /gm)].map(([, folder = ""]) => folder);
 }
 
-/** The cgroups that Podman has created for these containers, and has not removed. */
-export const findCgroups = (containerIds: readonly string[]): string[] =>
+/** Those of an engine's cgroups that exist, in all hierarchies. */
+export const findCgroups = (paths: readonly string[]): string[] =>
   listHierarchies()
-    .flatMap((hierarchy) => containerIds.map((id) => join(hierarchy, "libpod_parent", `libpod-${id}`)))
+    .flatMap((hierarchy) => paths.map((path) => join(hierarchy, path)))
     .filter((cgroup) => existsSync(cgroup));
 
 /** Continues a paused container. In version 1, even SIGKILL does not end its processes before that. */

@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import { assertBesideEngine } from "./namespace";
+import { assertBesideEngine, getEngineName } from "./namespace";
 
 const MAX_OUTPUT_BYTES = 256 * 1024 * 1024;
 
@@ -13,5 +13,12 @@ export async function runClient(program: string, args: readonly string[], cwd?: 
   return (await running).stdout;
 }
 
-/** Runs Podman's own command line, which works on the engine's files and not through its socket. */
-export const podman = (...args: readonly string[]): Promise<string> => runClient("podman", args);
+/** Removes containers at once, running or not. Without names, it removes all. */
+export async function removeContainers(...names: readonly string[]): Promise<void> {
+  const wanted = names.length ? names : (await runEngine("ps", "--all", "--quiet")).split("\n").filter(Boolean);
+  const atOnce = getEngineName() === "podman" ? ["--time=0", "--ignore"] : [];
+  if (wanted.length) await runEngine("rm", "--force", ...atOnce, ...wanted);
+}
+
+/** Runs the engine's own command line, `docker` or `podman`. */
+export const runEngine = (...args: readonly string[]): Promise<string> => runClient(getEngineName(), args);

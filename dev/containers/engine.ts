@@ -1,4 +1,4 @@
-// Runs a command beside a new, empty Podman. Both are in namespaces of their own: the network has no route out, and no
+// Runs a command beside a new, empty engine. Both are in namespaces of their own: the network has no route out, and no
 // process or mount outlives the command. inside.ts continues there.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -7,7 +7,8 @@ import { text } from "node:stream/consumers";
 import { REPOSITORY } from "../servers/folders";
 import { makeScratch } from "../workbench/cleanup";
 import { NAMESPACES } from "./availability";
-import { configureEngine } from "./configuration";
+import { configureClients } from "./configuration";
+import { ENGINES, type EngineName } from "./engines/engines";
 import type { ImageName } from "./images";
 import { removeEngine } from "./leftovers";
 import { readNetworkNamespace } from "./namespace";
@@ -15,6 +16,7 @@ import type { EngineNeed } from "./needs";
 import { prepareEngine } from "./prepare";
 
 export interface EngineRun {
+  readonly engine: EngineName;
   /** What is downloaded and built beforehand. */
   readonly needs: readonly EngineNeed[];
   /** The program and its arguments. It runs in the repository. */
@@ -30,7 +32,7 @@ export interface EngineRun {
 }
 
 /** What inside.ts gets as its argument. */
-export interface InsidePlan extends Pick<EngineRun, "command"> {
+export interface InsidePlan extends Pick<EngineRun, "engine" | "command"> {
   readonly folder: string;
   readonly images: readonly ImageName[];
   /** The ID of the caller's network namespace. */
@@ -38,17 +40,17 @@ export interface InsidePlan extends Pick<EngineRun, "command"> {
 }
 
 export async function runBesideEngine(run: EngineRun): Promise<{ code: number; output: string }> {
-  const { needs, command, images = [], env = process.env, isInteractive, capturesOutput, signal } = run;
-  const programs = await prepareEngine(needs);
+  const { engine, needs, command, images = [], env = process.env, isInteractive, capturesOutput, signal } = run;
+  const programs = await prepareEngine(engine, needs);
   signal?.throwIfAborted();
   const folder = makeScratch();
   const janitor = startJanitor(folder);
-  const plan: InsidePlan = { folder, command, images, outerNamespace: readNetworkNamespace() };
-  // setpriv ends the namespaces if this process is killed. catatonit adopts Podman's monitors, which detach themselves.
+  const plan: InsidePlan = { engine, folder, command, images, outerNamespace: readNetworkNamespace() };
+  // setpriv ends the namespaces if this process is killed. catatonit adopts the containers' monitors, which detach themselves.
   const args = ["--pdeathsig", "KILL", "unshare", ...NAMESPACES, "catatonit", "--", ...buildScriptCommand("inside.ts")];
   const child = spawn("setpriv", [...args, JSON.stringify(plan)], {
     cwd: REPOSITORY,
-    env: configureEngine(folder, programs, env),
+    env: { ...configureClients(folder, programs, env), ...ENGINES[engine].configure(folder) },
     stdio: [isInteractive ? "inherit" : "ignore", capturesOutput ? "pipe" : "inherit", "inherit"],
     detached: !isInteractive,
     killSignal: "SIGKILL",

@@ -1,24 +1,26 @@
-// The first script in the engine's namespaces. It prepares them, starts Podman's service, runs the command, and exits
+// The first script in the engine's namespaces. It prepares them, starts the engine, runs the command, and exits
 // with the command's code. The kernel then kills all other processes.
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { constants } from "node:os";
-import { launch, waitUntil } from "../servers/process";
+import { waitUntil } from "../servers/process";
 import { locateSocket, MACHINE_ADDRESS } from "./configuration";
 import type { InsidePlan } from "./engine";
+import { ENGINES } from "./engines/engines";
 import { thawContainers } from "./leftovers";
 import { loadImages } from "./load-images";
-import { ENGINE_VARIABLE, readNetworkNamespace } from "./namespace";
+import { ENGINE_NAME_VARIABLE, ENGINE_VARIABLE, readNetworkNamespace } from "./namespace";
 
-/** Folders in which Podman keeps state whatever its settings say. `/run` also has the socket of the machine's Docker. */
+/** Folders in which an engine keeps state whatever its settings say. `/run` also has the socket of the machine's Docker. */
 const PRIVATE_FOLDERS = ["/run", "/dev/shm", "/var/lib/containers"];
 const IPV6_SWITCH = "/proc/sys/net/ipv6/conf/default/disable_ipv6";
 
-function prepareNamespaces({ outerNamespace }: InsidePlan): void {
+function prepareNamespaces({ engine, outerNamespace }: InsidePlan): void {
   const namespace = readNetworkNamespace();
   if (process.ppid !== 1 || namespace === outerNamespace) throw new Error("Only engine.ts can start this script.");
   process.env[ENGINE_VARIABLE] = namespace;
+  process.env[ENGINE_NAME_VARIABLE] = engine;
   for (const folder of PRIVATE_FOLDERS) {
     mkdirSync(folder, { recursive: true });
     execFileSync("mount", ["-t", "tmpfs", "tmpfs", folder]);
@@ -35,10 +37,9 @@ function prepareNamespaces({ outerNamespace }: InsidePlan): void {
   execFileSync("ip", ["-batch", "-"], { input: `${commands.join("\n")}\n` });
 }
 
-async function startService(folder: string): Promise<void> {
-  const args = ["system", "service", "--time=0", `unix://${locateSocket(folder)}`];
-  const service = await launch({ name: "podman", dir: folder, command: "podman", args, cwd: folder });
-  await waitUntil(service, async () => existsSync(locateSocket(folder)));
+async function startEngine({ engine, folder }: InsidePlan): Promise<void> {
+  const [service, ...peers] = await ENGINES[engine].launch(folder);
+  await waitUntil(service, async () => existsSync(locateSocket(folder)), peers);
 }
 
 async function runCommand([program = "", ...args]: readonly string[]): Promise<number> {
@@ -53,7 +54,7 @@ async function main(): Promise<number> {
   const plan = JSON.parse(process.argv[2] ?? "") as InsidePlan;
   prepareNamespaces(plan);
   process.on("exit", () => thawContainers(plan.folder));
-  await startService(plan.folder);
+  await startEngine(plan);
   await loadImages(...plan.images);
   return runCommand(plan.command);
 }

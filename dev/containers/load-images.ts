@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { type IncomingMessage, request } from "node:http";
 import { text } from "node:stream/consumers";
 import { getOrCreate } from "../../src/core/collections/group-by";
-import { podman } from "./clients";
+import { runEngine } from "./clients";
 import { IMAGES, type ImageName, listTags, locateArchive } from "./images";
 import { findNeed } from "./needs";
 
@@ -20,7 +20,7 @@ async function loadImage(name: ImageName): Promise<void> {
   const archive = locateArchive(name);
   if (!existsSync(archive)) throw new Error(`The image ${name} is not built: declare "${findNeed(name)}".`);
   const changes = [PATH, ...IMAGES[name].instructions].flatMap((line) => ["--change", line]);
-  const id = (await podman("import", "--quiet", ...changes, archive)).trim();
+  const id = /\S+$/.exec((await runEngine("import", ...changes, archive)).trim())?.[0] ?? "";
   for (const tag of listTags(name)) await tagImage(id, tag);
 }
 

@@ -11,7 +11,7 @@ interface Supplies {
   readonly packages?: PythonPackages;
 }
 
-const PROGRAMS = ["podman", "busybox", "redis"];
+const PROGRAMS = ["runc", "busybox", "redis"];
 
 /** The words of an `@needs` line that ask for an engine. Each includes `engine`. */
 export const ENGINE_NEEDS = {

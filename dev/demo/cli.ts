@@ -19,7 +19,7 @@ npm run servers -- down     ends them; their data stay in .local/cluster
 npm run servers -- stop NODE   stops one replicated node, such as kafka-3
 npm run servers -- status   says what runs
 npm run servers -- run COMMAND …   runs a command beside servers of its own, on free ports
-npm run servers -- engine [--images NAME,…] [COMMAND …]   runs a command or a shell beside a container engine of its own`;
+npm run servers -- engine [--podman] [--images NAME,…] [COMMAND …]   runs a command or a shell beside a Docker or Podman of its own`;
 
 /** Returns the exit code. */
 export async function runServers(args: readonly string[]): Promise<number> {

@@ -21,6 +21,7 @@ import { encodeTrustStore, readTrustedCertificates } from "./trust-store.mjs";
 
 const INSTALL = ["install", "-y", "-qq", "--no-install-recommends"];
 const OS_RELEASE = "/etc/os-release";
+const KEYRING = "/usr/share/keyrings/debian-archive-keyring.gpg";
 
 /**
  * The packages of a program; undefined if this machine has no apt, or is known to lack them.
@@ -94,6 +95,27 @@ export function unpackPackages(folder, program, apt) {
   );
 }
 
+/**
+ * Unpacks packages of another release of Debian, without their dependencies. They come from the mirror that this machine
+ * uses, and apt verifies their signatures.
+ * @param {string} folder
+ * @param {string} release
+ * @param {readonly string[]} packages
+ */
+export function unpackFromRelease(folder, release, packages) {
+  const work = join(folder, "apt");
+  const mirrors = execute("apt-get", ["indextargets", "--no-release-info", "--format", "$(REPO_URI)"]);
+  const mirror = /^\S+\/debian\/?$/m.exec(mirrors)?.[0];
+  if (!mirror) throw new Error(`${packages.join(", ")} cannot be downloaded: apt has no mirror of Debian.`);
+  mkdirSync(work, { recursive: true });
+  writeFileSync(join(work, "sources.list"), `deb [signed-by=${KEYRING}] ${mirror} ${release} main\n`);
+  const sources = [`Dir::Etc::SourceList=${join(work, "sources.list")}`, "Dir::Etc::SourceParts=-"];
+  execute("apt-get", [...prepareApt(join(work, "state"), sources), "download", "-qq", ...packages], work);
+  for (const name of readdirSync(work))
+    if (name.endsWith(".deb")) execute("dpkg-deb", ["--extract", join(work, name), folder]);
+  rmSync(work, { recursive: true });
+}
+
 const FONTS = `<fontconfig>
   <include ignore_missing="yes">/etc/fonts/fonts.conf</include>
   <dir prefix="relative">root/usr/share/fonts</dir>
@@ -104,8 +126,9 @@ const FONTS = `<fontconfig>
 /**
  * Returns the options with which apt keeps its lists and cache in `folder`, and so needs no root. It still verifies signatures.
  * @param {string} folder
+ * @param {readonly string[]} more further settings
  */
-function prepareApt(folder) {
+function prepareApt(folder, more = []) {
   const lists = join(folder, "lists");
   const settings = [
     `Dir::State::Lists=${lists}`,
@@ -114,6 +137,7 @@ function prepareApt(folder) {
     "Dir::Cache::srcpkgcache=srcpkgcache.bin",
     "Acquire::Languages=none",
     "Debug::NoLocking=1",
+    ...more,
   ];
   const options = settings.flatMap((setting) => ["-o", setting]);
   if (existsSync(folder)) return options;

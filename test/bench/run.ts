@@ -61,7 +61,7 @@ async function runBenchmark(
   if (!needs || isBesideEngine()) return run(options);
   const args = [[name, ...(options.parts ?? [])].join(","), ...(options.smoke ? ["--smoke"] : [])];
   const command = [process.execPath, ...process.execArgv, __filename, ...args];
-  const { code, output } = await runBesideEngine({ needs, command, capturesOutput: true });
+  const { code, output } = await runBesideEngine({ engine: "podman", needs, command, capturesOutput: true });
   if (code !== 0) throw new Error(`The benchmark ${name} failed beside its engine.`);
   return JSON.parse(output)[name];
 }

@@ -10,8 +10,9 @@ const { Base } = Mocha.reporters;
 const REPOSITORY = join(__dirname, "..", "..");
 /** milliseconds that the process may take to end after the last test */
 const GRACE = 30_000;
-/** Tells a run on another Node from the usual one. */
-const ON_NODE = process.env.CLUSTER_OBSERVER_TEST_NAME_NODE ? ` on Node ${process.versions.node}` : "";
+const { CLUSTER_OBSERVER_TEST_NAME_NODE: namesNode, CLUSTER_OBSERVER_ENGINE_NAME: engine } = process.env;
+/** Tells the runs of one file apart, as `resultName` does. */
+const VARIANT = namesNode ? ` on Node ${process.versions.node}` : engine ? ` on ${engine}` : "";
 /** Absent in the extension host, which runs bundles. */
 const loader = require.cache[join(__dirname, "runner", "load-compiled.cjs")]?.exports;
 const MAX_LINES = 16;
@@ -46,7 +47,7 @@ function excerpt(error) {
 function recordProgress(file, result) {
   const progress = process.env.CLUSTER_OBSERVER_TEST_PROGRESS;
   try {
-    if (progress) appendFileSync(progress, `\n${JSON.stringify({ name: `${file}${ON_NODE}`, result })}`);
+    if (progress) appendFileSync(progress, `\n${JSON.stringify({ name: `${file}${VARIANT}`, result })}`);
   } catch (error) {
     // The user has deleted the folder to start afresh.
     if (error.code !== "ENOENT") throw error;
@@ -69,7 +70,7 @@ module.exports = class CountingReporter extends Base {
       resultOf(test).failures.push(`${test.fullTitle()}: ${excerpt(error)}`);
       // An uncaught error can fail a file that has finished.
       recordProgress(fileOf(test), undefined);
-      console.log(`\nFailure in ${fileOf(test)}${ON_NODE}`);
+      console.log(`\nFailure in ${fileOf(test)}${VARIANT}`);
       if (loader && error?.stack) error.stack = loader.mapStack(error.stack);
       Base.list([test]);
     });
@@ -88,7 +89,7 @@ module.exports = class CountingReporter extends Base {
       const seconds = result.seconds.toFixed(1).padStart(6);
       const tests = `${passed}/${passed + failures.length}`;
       console.log(
-        `${failures.length ? "FAIL" : "ok  "} ${seconds} s  ${fileOf(suite)}${ON_NODE} (${tests}, CPU ${result.cpuSeconds.toFixed(1)} s)`,
+        `${failures.length ? "FAIL" : "ok  "} ${seconds} s  ${fileOf(suite)}${VARIANT} (${tests}, CPU ${result.cpuSeconds.toFixed(1)} s)`,
       );
       began = performance.now();
     });

@@ -1,7 +1,7 @@
 // @needs engine:kafka engine:workers
 
 import assert from "node:assert/strict";
-import { podman } from "../../dev/containers/clients";
+import { runEngine } from "../../dev/containers/clients";
 import type { ComposeProject } from "../support/containers/compose";
 import { produce, startWorkersProject } from "../support/containers/workers";
 import { eventually } from "../support/eventually";
@@ -82,10 +82,10 @@ describe("workers that run in containers", () => {
   it("show a pause in gray", async () => {
     await selectEditor("Consumer Lag");
     await startWorkers("printer");
-    await podman("pause", "parcels-printer-1");
+    await runEngine("pause", "parcels-printer-1");
     await detailsSay(/printer-1 is paused/);
     await workbench.picture("workers-paused");
-    await podman("unpause", "parcels-printer-1");
+    await runEngine("unpause", "parcels-printer-1");
     await detailsSay(/printer-1 continued after/);
   });
 

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { podman } from "../../dev/containers/clients";
+import { removeContainers, runEngine } from "../../dev/containers/clients";
 import { setAddressAccess } from "../support/containers/addresses";
 import { ComposeProject } from "../support/containers/compose";
 import { eventually } from "../support/eventually";
@@ -103,9 +103,9 @@ describe("a day with a Compose project, as on a desktop", () => {
   it("offers the containers of a test while they run, and gives their place to the next run", async () => {
     async function runTest(session: string): Promise<string> {
       const labels = ["--label=org.testcontainers=true", `--label=org.testcontainers.session-id=${session}`];
-      const id = (await podman("run", "--detach", "--publish=6379", ...labels, "redis:7", "redis-server")).trim();
+      const id = (await runEngine("run", "--detach", "--publish=6379", ...labels, "redis:7", "redis-server")).trim();
       await eventually(async () =>
-        assert.match(await podman("exec", id, "redis-cli", "set", `run-${session}`, "1"), /OK/),
+        assert.match(await runEngine("exec", id, "redis-cli", "set", `run-${session}`, "1"), /OK/),
       );
       return id;
     }
@@ -116,7 +116,7 @@ describe("a day with a Compose project, as on a desktop", () => {
     await tree.expand("test", "Redis", "db0");
     await waitForRow("run-1");
     await workbench.picture("containers-test");
-    await podman("rm", "--force", "--time=0", first);
+    await removeContainers(first);
     await eventually("the profile to leave", async () => !(await tree.allRows()).some(({ label }) => label === "test"));
     await workbench.panelFrame().getByText("The test has ended.").waitFor();
     await runTest("2");

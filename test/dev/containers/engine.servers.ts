@@ -61,10 +61,11 @@ describe("the tests' container engine", () => {
     const destinations: Readonly<Record<string, RegExp>> = {
       lo: /^(127\.|::1$)/,
       machine: /^192\.0\.2\.1$/,
-      podman: /^10\.8[89]\./,
+      bridge: /^10\.8[89]\./,
     };
-    const isOwn = ({ dst, dev }: (typeof routes)[number]) => destinations[dev.replace(/\d+$/, "")]?.test(dst);
-    assert.ok(routes.some(({ dev }) => dev.startsWith("podman")));
+    const getKind = (dev: string) => (/^(podman\d|docker0$|br-)/.test(dev) ? "bridge" : dev.replace(/\d+$/, ""));
+    const isOwn = ({ dst, dev }: (typeof routes)[number]) => destinations[getKind(dev)]?.test(dst);
+    assert.ok(routes.some(({ dev }) => getKind(dev) === "bridge"));
     assert.deepEqual(
       routes.filter((route) => route.gateway || !isOwn(route)),
       [],
@@ -80,7 +81,10 @@ describe("the tests' container engine", () => {
     const script = 'for name in bash nc; do if command -v "$name" >/dev/null; then echo "$name"; fi; done';
     assert.equal(await project.exec("debian", "sh", "-c", script), "bash");
     assert.equal(await project.exec("alpine", "sh", "-c", script), "nc");
-    await assert.rejects(project.exec("distroless", "sh", "-c", script), /not found/);
+    await assert.rejects(project.exec("distroless", "sh", "-c", script), (error: Error & { stdout: string }) =>
+      // Docker reports it on the standard output.
+      /not found/.test(error.message + error.stdout),
+    );
   });
 
   it("blocks the containers' addresses and allows them again, while published ports work", async () => {

@@ -6,29 +6,39 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { createInterface } from "node:readline";
-import { findCgroups } from "../../../dev/containers/cgroups";
+import { findEngineCgroups } from "../../../dev/containers/leftovers";
+import { getEngineName } from "../../../dev/containers/namespace";
 import { eventually } from "../../support/eventually";
 import { readProcesses } from "../../support/runner/process-table.cjs";
 
-/** Starts a container and pauses it, prints its ID and the temporary folder, and exits with 3 after a line of input. */
-const SCRIPT = `id=$(podman run -d idle) && podman pause "$id" >/dev/null || exit
-echo "$id $TMPDIR"
+/** Starts a container and pauses it, prints the temporary folder, and exits with 3 after a line of input. */
+const SCRIPT = `id=$(${getEngineName()} run -d idle) && ${getEngineName()} pause "$id" >/dev/null || exit
+echo "$TMPDIR"
 read -r line && exit 3
 exec sleep infinity`;
 
 // The engines of these tests run inside the file's own, so the table of processes has no others.
 describe("npm run servers -- engine", () => {
   const countProcesses = () =>
-    readProcesses().filter(({ name, hasEnded }) => !hasEnded && ["sleep", "conmon"].includes(name)).length;
+    readProcesses().filter(({ name, hasEnded }) => !hasEnded && /^(sleep|conmon|containerd-shim.*)$/.test(name)).length;
 
   async function startPausedContainer() {
-    const args = ["scripts/servers.mjs", "engine", "--images", "idle", "sh", "-c", SCRIPT];
+    const args = [
+      "scripts/servers.mjs",
+      "engine",
+      ...(getEngineName() === "podman" ? ["--podman"] : []),
+      "--images",
+      "idle",
+      "sh",
+      "-c",
+      SCRIPT,
+    ];
     const child = spawn(process.execPath, args, { stdio: ["pipe", "pipe", "inherit"] });
-    const { value: line = "" } = await createInterface(child.stdout)[Symbol.asyncIterator]().next();
-    const [id = "", temporary = ""] = line.split(" ");
+    const { value: temporary = "" } = await createInterface(child.stdout)[Symbol.asyncIterator]().next();
+    const cgroups = findEngineCgroups(dirname(temporary));
     const findLeftovers = () => ({
       processes: countProcesses(),
-      hasCgroup: findCgroups([id]).length > 0,
+      hasCgroup: cgroups.some((path) => existsSync(path)),
       hasFolder: existsSync(dirname(temporary)),
     });
     assert.deepEqual(findLeftovers(), { processes: 2, hasCgroup: true, hasFolder: true });

@@ -1,7 +1,7 @@
 // @needs engine:hdfs engine:kafka engine:testcontainers
 
 import assert from "node:assert/strict";
-import { podman, runClient } from "../../../dev/containers/clients";
+import { runClient, runEngine } from "../../../dev/containers/clients";
 import { kafkaClient } from "../../../dev/servers/kafka-client";
 import { setAddressAccess } from "../../support/containers/addresses";
 import type { ComposeProject } from "../../support/containers/compose";
@@ -54,7 +54,7 @@ describe("the ready-made stacks, as on a desktop", () => {
   });
 
   it("have a Redis and a Kafka from Testcontainers, which leave with their test", async () => {
-    const listImages = () => podman("ps", "--all", "--filter=label=org.testcontainers=true", "--format={{.Image}}");
+    const listImages = () => runEngine("ps", "--all", "--filter=label=org.testcontainers=true", "--format={{.Image}}");
     const test = await startWaitingTest();
     const admin = kafkaClient([test.kafka]).admin();
     try {

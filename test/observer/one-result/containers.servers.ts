@@ -1,7 +1,7 @@
 // @needs engine
 
 import assert from "node:assert/strict";
-import { podman } from "../../../dev/containers/clients";
+import { runEngine } from "../../../dev/containers/clients";
 import { ComposeProject } from "../../support/containers/compose";
 import { eventually } from "../../support/eventually";
 import { openReaders, type Readers } from "./readers";
@@ -35,7 +35,7 @@ describe("every reader of a worker whose container has crashed", () => {
     await redis("xadd", "labels", "1-1", "do", "print");
     await project.up("worker");
     await redis("rpush", "fail", "now");
-    await podman("wait", "parcels-worker-1");
+    await runEngine("wait", "parcels-worker-1");
     const url = `redis://127.0.0.1:${await project.findPublishedPort("redis", 6379)}`;
     readers = await openReaders(url, { system: "redis", url });
   });

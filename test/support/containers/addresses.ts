@@ -2,7 +2,7 @@
 // Docker Desktop. Published ports and the traffic between containers still work then.
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import type { Socket } from "node:net";
-import { CONTAINER_RANGE } from "../../../dev/containers/configuration";
+import { CONTAINER_RANGE, PROXY_GROUP } from "../../../dev/containers/configuration";
 import { assertBesideEngine } from "../../../dev/containers/namespace";
 
 /**
@@ -16,13 +16,17 @@ export type AddressAccess = "direct" | "desktop" | "firewall";
 interface Bridge {
   readonly ifindex: number;
   readonly ifname: string;
+  readonly flags: readonly string[];
   /** Its MAC address. */
   readonly address: string;
   readonly addr_info: readonly { readonly local: string; readonly prefixlen: number }[];
 }
 
-/** Drops what this machine sends to a container, unless it is a response or went to a published port. */
-const DROP_RULE = `OUTPUT -d ${CONTAINER_RANGE} -m conntrack ! --ctstate DNAT --ctdir ORIGINAL -j DROP`;
+/** Drops the connections from this machine to a container, unless they went to a published port. */
+const DROP_RULE = [
+  `OUTPUT -d ${CONTAINER_RANGE} -m conntrack ! --ctstate DNAT --ctdir ORIGINAL`,
+  `-m owner ! --gid-owner ${PROXY_GROUP} -p tcp --syn -j DROP`,
+].join(" ");
 
 let current: AddressAccess = "direct";
 /** Reports each new address, so that a network that is created later is hidden too. */
@@ -44,7 +48,7 @@ export function setAddressAccess(access: AddressAccess): void {
   current = access;
   if (access !== "direct") run("iptables", `-A ${DROP_RULE}`);
   if (access !== "desktop") return;
-  monitor = spawn("ip", ["-4", "monitor", "address"], { stdio: ["ignore", "pipe", "inherit"] });
+  monitor = spawn("ip", ["-4", "monitor", "address", "route"], { stdio: ["ignore", "pipe", "inherit"] });
   monitor.stdout?.on("data", hideBridges);
   (monitor.stdout as Socket).unref();
   monitor.unref();
@@ -54,15 +58,16 @@ export function setAddressAccess(access: AddressAccess): void {
 /** On a desktop, replaces each bridge's address by routes. It then is still the gateway, but no interface shows it. */
 export function hideBridges(): void {
   if (current !== "desktop") return;
-  for (const { ifname, addr_info } of listBridges()) {
+  for (const { ifname, flags, addr_info } of listBridges()) {
     const [address] = addr_info;
-    if (!address) continue;
+    // Docker gives a bridge its address before it brings it up, which adds a route.
+    if (!address || !flags.includes("UP")) continue;
     const { local, prefixlen } = address;
     hidden.set(ifname, `${local}/${prefixlen}`);
     changeBridge(ifname, [
       `address delete ${local}/${prefixlen} dev ${ifname}`,
       `route add local ${local} dev ${ifname}`,
-      // Podman's gateway is the first address of its network.
+      // The gateway is the first address of its network.
       `route add ${local.replace(/\d+$/, (last) => `${Number(last) - 1}`)}/${prefixlen} dev ${ifname}`,
     ]);
   }

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, realpathSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { podman, runClient } from "../../../dev/containers/clients";
+import { runClient, runEngine } from "../../../dev/containers/clients";
 import { resolveImage } from "../../../dev/containers/images";
 import { loadImages } from "../../../dev/containers/load-images";
 import { assertBesideEngine } from "../../../dev/containers/namespace";
@@ -13,7 +13,7 @@ import { hideBridges, pinMacAddresses } from "./addresses";
 const LOG_POLL_MS = 1_000;
 const MAX_ERROR_LOG_LINES = 15;
 
-/** The part of `podman inspect` that tests read. */
+/** The part of an inspection that tests read. */
 interface Inspection {
   readonly State: { readonly Running: boolean };
   readonly NetworkSettings: {
@@ -105,6 +105,6 @@ export class ComposeProject {
   }
 
   private async inspect(service: string): Promise<Inspection> {
-    return JSON.parse(await podman("container", "inspect", await this.findContainer(service)))[0];
+    return JSON.parse(await runEngine("container", "inspect", await this.findContainer(service)))[0];
   }
 }

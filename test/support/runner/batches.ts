@@ -1,3 +1,4 @@
+import type { EngineName } from "../../../dev/containers/engines/engines";
 import { type EngineNeed, isEngineNeed } from "../../../dev/containers/needs";
 import type { SharedServer } from "../../../dev/servers/shared";
 import { OLDEST_EDITOR_NODE } from "../../../scripts/setup/node.mjs";
@@ -17,6 +18,8 @@ export interface Batch extends Job {
   readonly servers: readonly SharedServer[];
   /** If there are any, the process runs beside a container engine of its own. */
   readonly engineNeeds: readonly EngineNeed[];
+  /** That engine. */
+  readonly engine?: EngineName;
   readonly alone: boolean;
   /** The smallest set that has one of the files. */
   readonly set: TestSet;
@@ -97,9 +100,13 @@ export function planBatches(
   checks: readonly string[] = [],
   oldest: readonly TestFile[] = [],
   first: ReadonlySet<string> = new Set(),
+  engines: readonly EngineName[] = ["docker"],
 ): Batch[] {
   const onOldest = groupFiles(oldest, first).map((batch) => ({ ...batch, node: OLDEST_EDITOR_NODE }));
-  const batches = [...checks.map(checkBatch), ...onOldest, ...groupFiles(files, first)];
+  const onEngines = groupFiles(files, first).flatMap((batch) =>
+    batch.engineNeeds.length ? engines.map((engine) => ({ ...batch, engine })) : batch,
+  );
+  const batches = [...checks.map(checkBatch), ...onOldest, ...onEngines];
   const isFirst = ({ stage, paths }: Batch) =>
     stage === "check" ? first.size > 0 : paths.some((path) => first.has(path));
   return batches.sort(
@@ -112,9 +119,9 @@ export function planBatches(
   );
 }
 
-/** The name of a file's result. A file that runs on two versions of Node has two. */
-export const resultName = ({ node }: Pick<Batch, "node">, path: string): string =>
-  node ? `${path} on Node ${node}` : path;
+/** The name of a file's result. A file that runs on two versions of Node, or on two engines, has two. */
+export const resultName = ({ node, engine }: Pick<Batch, "node" | "engine">, path: string): string =>
+  node ? `${path} on Node ${node}` : engine ? `${path} on ${engine}` : path;
 
 function groupFiles(files: readonly TestFile[], first: ReadonlySet<string>): Batch[] {
   const groups: { key: string; stage: Stage; members: TestFile[] }[] = [];

@@ -21,7 +21,7 @@ import { PROGRESS_FOLDER, Progress } from "./progress";
 import { provideFor, skipWithoutEngine, unmetResult } from "./requirements";
 import { failed, hasFailures, type Result, type Results, summarize, summarizeCosts } from "./results";
 import { runBatches } from "./run-batches";
-import { findTestFiles, select, type TestFile, usesBrowser } from "./selection";
+import { findTestFiles, select, selectEngines, type TestFile, usesBrowser } from "./selection";
 import { SharedServers } from "./shared-servers";
 
 /** How many files must start their own Kafka or HDFS. Writing class archives would only slow down a small run. */
@@ -53,7 +53,10 @@ async function runTests(args: readonly string[]): Promise<void> {
   const oldest = selected.oldest.filter(({ path }) => !earlier[resultName({ node: OLDEST_EDITOR_NODE }, path)]);
   const first = new Set(progress ? listChangedTests(all) : []);
   const checks = check ? Object.keys(CHECKS) : [];
-  const batches = planBatches(await runnable(files), checks, await runnable(oldest), first);
+  const planned = planBatches(await runnable(files), checks, await runnable(oldest), first, selectEngines(args));
+  const batches = planned.filter(
+    (batch) => !batch.engine || batch.paths.some((path) => !earlier[resultName(batch, path)]),
+  );
   // Once, before several batches need it. They report a failure.
   if (oldest.length > 0) await fetchNode(OLDEST_EDITOR_NODE).catch(() => {});
   const withOwnJvms = files.filter(({ needs }) => needs.includes("own:kafka") || needs.includes("own:hdfs"));

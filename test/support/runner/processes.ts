@@ -4,8 +4,7 @@ import { once } from "node:events";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { runBesideEngine } from "../../../dev/containers/engine";
-import type { EngineNeed } from "../../../dev/containers/needs";
+import { type EngineRun, runBesideEngine } from "../../../dev/containers/engine";
 import { recordProcess } from "../../../dev/servers/ledger";
 import { birth } from "../../../dev/servers/process";
 import { SERVERS_VARIABLE, type Servers } from "../../../dev/servers/shared";
@@ -56,8 +55,8 @@ export async function runBatch(
     CLUSTER_OBSERVER_TEST_RUNNER: `${process.pid}`,
   };
   const complete = { ...command, env: { ...command.env, ...variables } };
-  const { engineNeeds } = batch;
-  const code = await (engineNeeds.length ? runWithEngine(complete, engineNeeds, signal) : runNode(complete, signal));
+  const { engine, engineNeeds: needs } = batch;
+  const code = await (engine ? runWithEngine(complete, { engine, needs, signal }) : runNode(complete, signal));
   if (!existsSync(file)) throw new Error(`The process exited with code ${code} before the tests finished.`);
   const results = JSON.parse(readFileSync(file, "utf8")) as Results;
   rmSync(file);
@@ -83,11 +82,11 @@ async function commandOf({ stage, paths, node }: Batch): Promise<Command> {
   };
 }
 
-async function runWithEngine(command: Command, needs: readonly EngineNeed[], signal: AbortSignal): Promise<number> {
+async function runWithEngine(command: Command, run: Pick<EngineRun, "engine" | "needs" | "signal">): Promise<number> {
   const { node = process.execPath, args } = command;
   // The first process of the namespace has the parent 0. The CPU time then includes the engine and its containers.
   const env = { ...process.env, ...command.env, CLUSTER_OBSERVER_TEST_RUNNER: "0" };
-  return (await runBesideEngine({ needs, command: [node, ...args], env, signal })).code;
+  return (await runBesideEngine({ ...run, command: [node, ...args], env })).code;
 }
 
 async function runNode({ node = process.execPath, args, env }: Command, signal: AbortSignal): Promise<number> {

@@ -49,7 +49,7 @@ export class Progress {
    * the process, may be due to any of them.
    * @param results undefined if the process failed
    */
-  settle(batch: Pick<Batch, "paths" | "node">, results?: Results): void {
+  settle(batch: Pick<Batch, "paths" | "node" | "engine">, results?: Results): void {
     const outside = Object.entries(results ?? {}).filter(([path]) => !batch.paths.includes(path));
     const trusted = hasFailures(Object.fromEntries(outside)) ? undefined : results;
     // The user may have deleted the folder to start afresh.

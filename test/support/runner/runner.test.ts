@@ -3,12 +3,12 @@ import { EventEmitter, once } from "node:events";
 import { existsSync } from "node:fs";
 import { setImmediate as tick } from "node:timers/promises";
 import { systems } from "../../../src/systems/index";
-import { EARLY_FILES, FILE_SECONDS, planBatches } from "./batches";
+import { EARLY_FILES, FILE_SECONDS, planBatches, resultName } from "./batches";
 import { type Problems, skipWithoutEngine, unmetResult } from "./requirements";
 import { failed, PASSED, skipped, summarize, summarizeCosts } from "./results";
 import { runBatches } from "./run-batches";
 import { schedule } from "./scheduler";
-import { findTestFiles, parseTestFile, type Stage, select } from "./selection";
+import { findTestFiles, parseTestFile, type Stage, select, selectEngines } from "./selection";
 
 const file = (path: string, needs: string, stage: Stage = "servers") =>
   parseTestFile(stage, path, `// @needs ${needs}\r\n`);
@@ -158,6 +158,17 @@ describe("the test runner", () => {
       planBatches(files).map(({ paths, engineNeeds }) => `${paths}: ${engineNeeds}`),
       ["a: engine", "b: engine", "c: "],
     );
+  });
+
+  it("runs a file with an engine on Docker in the gate, and otherwise on both engines or the named one", () => {
+    const files = [file("a/b", "engine @gate")];
+    const listRuns = (...args: string[]) =>
+      planBatches(select(args, files).files, [], [], new Set(), selectEngines(args)).map((batch) =>
+        resultName(batch, "a/b"),
+      );
+    assert.deepEqual(listRuns("gate", "oldest"), ["a/b on docker"]);
+    assert.deepEqual(listRuns("all"), ["a/b on docker", "a/b on podman"]);
+    assert.deepEqual(listRuns("podman", "a/"), ["a/b on podman"]);
   });
 
   it("rejects an engine in the core, as an option, or with anything that files share", () => {

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { sep } from "node:path";
+import { ENGINE_NAMES, type EngineName, isEngineName } from "../../../dev/containers/engines/engines";
 import { filesEnding } from "../files";
 import { listChangedPaths, readImports, selectChanged } from "./changed";
 import { type Declaration, parseDeclaration, runsInGate, type TestSet } from "./declaration";
@@ -15,7 +16,16 @@ const SETS_BY_NAME: Readonly<Record<string, readonly TestSet[]>> = {
   rest: ["gate", "rest"],
   all: ["core", "gate", "rest"],
 };
-const NAMES = [...Object.keys(SETS_BY_NAME), "changed", "check", "audit", "oldest", "desktop", ...STAGES];
+const NAMES = [
+  ...Object.keys(SETS_BY_NAME),
+  "changed",
+  "check",
+  "audit",
+  "oldest",
+  "desktop",
+  ...STAGES,
+  ...ENGINE_NAMES,
+];
 
 export interface TestFile extends Declaration {
   /** Relative to the repository, with forward slashes. */
@@ -73,7 +83,7 @@ export function parseTestFile(stage: Stage, path: string, source: string): TestF
  */
 export function select(args: readonly string[], all: readonly TestFile[], platform = process.platform): Selection {
   const parts = args.filter((arg) => /[/.]/.test(arg));
-  const names = args.filter((arg) => !parts.includes(arg));
+  const names = args.filter((arg) => !parts.includes(arg) && !isEngineName(arg));
   const unknown = names.find((name) => !NAMES.includes(name));
   if (unknown) throw new Error(`Unknown stage ${unknown}: there are ${NAMES.join(", ")}.`);
   if (names.length === 0) names.push(parts.length ? "all" : "core");
@@ -98,6 +108,13 @@ export function select(args: readonly string[], all: readonly TestFile[], platfo
   const isWhole = parts.length === 0;
   const check = names.includes("check") || (isWhole && (sets.includes("core") || names.includes("changed")));
   return { check, audit: names.includes("audit") || (isWhole && sets.includes("rest")), files, oldest };
+}
+
+/** The engines on which the files with containers run: the named ones, Docker for the gate, or else both. */
+export function selectEngines(args: readonly string[]): readonly EngineName[] {
+  const named = ENGINE_NAMES.filter((name) => args.includes(name));
+  if (named.length) return named;
+  return args.includes("gate") ? ["docker"] : ENGINE_NAMES;
 }
 
 /** The host tests of the core and the gate. The server launchers are proven only on Linux, so elsewhere a file must need nothing. */

@@ -6,7 +6,8 @@ import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import type { Socket } from "node:net";
 import { join } from "node:path";
-import { podman } from "../../../../dev/containers/clients";
+import { runEngine } from "../../../../dev/containers/clients";
+import { getEngineName } from "../../../../dev/containers/namespace";
 import { Containers } from "../../../../src/connections/containers/containers";
 import { runMain } from "../../../cli/run-main";
 import { setAddressAccess } from "../../../support/containers/addresses";
@@ -37,6 +38,8 @@ async function readBytes(socket: Socket, length: number): Promise<Buffer> {
   return Buffer.concat(chunks);
 }
 
+const TOP_COLUMNS = getEngineName() === "docker" ? ["-o", "pid,comm"] : ["pid,comm"];
+
 describe("the relay into a container that this machine cannot reach", () => {
   let project: ComposeProject;
   let containers: Containers;
@@ -44,7 +47,7 @@ describe("the relay into a container that this machine cannot reach", () => {
   const runRedisCli = (service: string, ...words: string[]) =>
     project.exec("alpine", "redis-cli", "-h", service, ...words);
   const listProcesses = async (service: string) =>
-    (await podman("top", await project.findContainer(service), "pid,comm")).trim().split("\n").slice(1);
+    (await runEngine("top", await project.findContainer(service), ...TOP_COLUMNS)).trim().split("\n").slice(1);
   const waitForOnlyServers = () =>
     eventually(async () => {
       for (const service of SERVICES) assert.match((await listProcesses(service)).join(), /^1\s+redis-server\s*$/);
@@ -184,7 +187,7 @@ describe("the relay into a container that this machine cannot reach", () => {
       await project.compose("pause", "debian");
       assert.match(await explain("paused"), /shop-debian-1 is paused/);
     } finally {
-      await podman("unpause", await project.findContainer("debian"));
+      await runEngine("unpause", await project.findContainer("debian"));
       await close();
     }
   });
