@@ -4,7 +4,8 @@ import { noteActivity } from "../../core/activity";
 import { isEngineId } from "./allowed";
 import { asMembers, asText, type ComposeService, parseComposeService } from "./container";
 import type { ContainerEngine } from "./engine";
-import type { EngineMaker } from "./engine-client";
+import type { EngineClock } from "./engine-clock";
+import { ENGINE_FACTS } from "./engine-facts";
 
 export type ContainerAction =
   "start" | "exit" | "pause" | "unpause" | "kill" | "stop" | "restart" | "outOfMemory" | "rename" | "remove";
@@ -19,12 +20,6 @@ export interface ContainerEvent {
   readonly exitCode?: number;
   /** The number of the signal that `kill` has sent. Podman does not name it. */
   readonly signal?: number;
-}
-
-export interface PastEvents {
-  readonly maker: EngineMaker;
-  /** Oldest first. Docker keeps only its last 256 events, including those of health checks. */
-  readonly events: readonly ContainerEvent[];
 }
 
 /** Podman 4.3 returns nothing for a filter by action. */
@@ -49,37 +44,41 @@ const ACTIONS: ReadonlyMap<unknown, ContainerAction> = new Map([
   ["remove", "remove"],
 ]);
 
-/** Reads the events from a time until now. */
-export function readPastEvents(engine: ContainerEngine, from: number, signal: AbortSignal): Promise<PastEvents> {
+/** Reads the events from a time until now, oldest first. The engine may have forgotten the older ones. */
+export function readPastEvents(
+  engine: ContainerEngine,
+  from: number,
+  signal: AbortSignal,
+): Promise<readonly ContainerEvent[]> {
   return engine.request(signal, async (client, inner) => {
-    const { maker } = client;
-    // Podman returns nothing if `until` has passed, and Docker does not end its response without it.
-    const end: Record<string, string> = maker === "Podman" ? { stream: "false" } : { until: `${Date.now() / 1_000}` };
-    const query = { since: `${Math.floor(from / 1_000)}`, filters: EVENT_FILTER, ...end };
+    const { maker, clock } = client;
+    const end: Record<string, string> =
+      ENGINE_FACTS[maker].pastEventsEnd === "stream" ? { stream: "false" } : { until: clock.formatUntil(Date.now()) };
+    const query = { since: clock.formatSince(from), filters: EVENT_FILTER, ...end };
     let events: ContainerEvent[] = [];
-    for await (const event of readEvents(await client.open({ name: "events", query }, inner))) {
+    for await (const event of readEvents(await client.open({ name: "events", query }, inner), clock)) {
       noteActivity(inner);
       if (events.push(event) > 2 * MAX_PAST_EVENTS) events = events.slice(-MAX_PAST_EVENTS);
     }
-    return { maker, events };
+    return events;
   });
 }
 
 /** Throws if a line is not JSON. */
-export async function* readEvents(stream: IncomingMessage): AsyncGenerator<ContainerEvent> {
+export async function* readEvents(stream: IncomingMessage, clock: EngineClock): AsyncGenerator<ContainerEvent> {
   let rest = "";
   for await (const chunk of stream.setEncoding("utf8") as AsyncIterable<string>) {
     const lines = (rest + chunk).split("\n");
     rest = lines.pop() ?? "";
     if (rest.length > MAX_EVENT_CHARACTERS) return;
-    yield* lines.flatMap((line) => (line.trim() && parseEvent(JSON.parse(line))) || []);
+    yield* lines.flatMap((line) => (line.trim() && parseEvent(JSON.parse(line), clock)) || []);
   }
 }
 
 const asNumber = (value: unknown): number | undefined => (/^-?\d+$/.test(asText(value)) ? Number(value) : undefined);
 
 /** Docker's API has had neither `status` nor `id` since version 1.52, and both engines have `Action` and `Actor`. */
-function parseEvent(line: unknown): ContainerEvent | undefined {
+function parseEvent(line: unknown, clock: EngineClock): ContainerEvent | undefined {
   const raw = asMembers(line);
   const action = ACTIONS.get(raw.Action);
   const { ID: id, Attributes } = asMembers(raw.Actor);
@@ -87,7 +86,7 @@ function parseEvent(line: unknown): ContainerEvent | undefined {
   const attributes = asMembers(Attributes);
   return {
     action,
-    at: Number(raw.timeNano) / 1e6 || Number(raw.time) * 1_000 || Date.now(),
+    at: clock.toLocal(Number(raw.timeNano) / 1e6 || Number(raw.time) * 1_000) || Date.now(),
     id,
     name: asText(attributes.name) || id.slice(0, 12),
     compose: parseComposeService(attributes),

@@ -2,9 +2,10 @@
 import type { IncomingMessage } from "node:http";
 import { stripVTControlCharacters } from "node:util";
 import { shown } from "../../core/bytes";
-import { Failure } from "../../core/failure";
+import { Failure, hasCode } from "../../core/failure";
 import { text } from "../../core/text";
 import type { ContainerEngine } from "./engine";
+import type { EngineClock } from "./engine-clock";
 import { FrameReader, STANDARD_OUTPUT } from "./relay/frames";
 
 export interface LogLine {
@@ -43,27 +44,40 @@ export async function readLog(
   await engine.list(signal);
   const status = await engine.readStatus(id, signal);
   if (!status) throw new Failure({ code: "notFound", what: text("This container was removed, and its log with it.") });
+  if (!status.hasLog) throw noLog();
+  const { clock } = engine;
   const read = (range: Readonly<Record<string, string>>) =>
     engine.request(signal, async (client, inner) => {
       const query = { stdout: "1", stderr: "1", timestamps: "1", ...range };
-      return collectLines(await client.open({ name: "log", id, query }, inner), status.hasTerminal, at + SLACK_MS);
+      const response = await client.open({ name: "log", id, query }, inner).catch((error: unknown) => {
+        // Other drivers cannot be read either if Docker's cache of their logs is turned off.
+        throw hasCode(error, "unsupported") ? noLog() : error;
+      });
+      return collectLines(response, status.hasTerminal, at + SLACK_MS, clock);
     });
   const end = await read({ tail: `${MAX_LINES_BEFORE}` });
   if (end.total < MAX_LINES_BEFORE) return end;
-  const excerpt =
-    end.linesBefore >= MIN_LINES_BEFORE ? end : await read({ since: `${Math.floor((at - LEAD_MS) / 1_000)}` });
+  const excerpt = end.linesBefore >= MIN_LINES_BEFORE ? end : await read({ since: clock.formatSince(at - LEAD_MS) });
   return { ...excerpt, lacksEarlier: true };
 }
+
+const noLog = (): Failure =>
+  new Failure({
+    code: "unsupported",
+    what: text("This container keeps no log that can be read."),
+    fix: text("Give it another logging driver, such as “{0}”, and create it again.", "json-file"),
+  });
 
 async function collectLines(
   response: IncomingMessage,
   hasTerminal: boolean,
   moment: number,
+  clock: EngineClock,
 ): Promise<LogExcerpt & { readonly total: number }> {
   let before: LogLine[] = [];
   const after: LogLine[] = [];
   let total = 0;
-  const splitter = new LineSplitter((line) => {
+  const splitter = new LineSplitter(clock, (line) => {
     total++;
     if (after.length || line.at > moment) after.push(line);
     else if (before.push(line) > 2 * MAX_LINES_BEFORE) before = before.slice(-MAX_LINES_BEFORE);
@@ -95,7 +109,10 @@ class LineSplitter {
   private readonly unfinished = new Map<number, Buffer>();
   private lastAt = 0;
 
-  constructor(private readonly take: (line: LogLine) => void) {}
+  constructor(
+    private readonly clock: EngineClock,
+    private readonly take: (line: LogLine) => void,
+  ) {}
 
   push(stream: number, bytes: Buffer): void {
     for (let start = 0; start < bytes.length;) {
@@ -118,7 +135,7 @@ class LineSplitter {
     this.unfinished.delete(stream);
     const line = bytes.toString();
     const [stamp = ""] = /^\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:\d\d) ?/.exec(line) ?? [];
-    this.lastAt = Date.parse(stamp.trim()) || this.lastAt;
+    this.lastAt = this.clock.parse(stamp.trim()) || this.lastAt;
     const plain = stripVTControlCharacters(line.slice(stamp.length)).trimEnd().replaceAll("\t", "    ");
     this.take({ at: this.lastAt, text: shown(bytes.length > MAX_LINE_BYTES ? `${plain}…` : plain) });
   }

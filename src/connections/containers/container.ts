@@ -3,13 +3,15 @@ import { posix, win32 } from "node:path";
 import { isRecord } from "../../core/collections/is-record";
 import { isPort } from "../../systems/kit/fields";
 import { isEngineId } from "./allowed";
+import { EngineClock } from "./engine-clock";
 
 /** A container as the engine lists it. It has neither the command nor the variables, which hold secrets. */
 export interface Container {
   readonly id: string;
   readonly name: string;
   readonly image: string;
-  readonly state: "running" | "paused" | "stopped";
+  /** While it is "restarting", it is down, and the engine waits before it starts it again. */
+  readonly state: "running" | "paused" | "restarting" | "stopped";
   /** In milliseconds since 1970. */
   readonly createdAt: number;
   /** The TCP ports that it publishes or exposes. */
@@ -66,19 +68,25 @@ export interface ContainerDetails {
 
 /** What an inspection tells about a container's latest run. Times are milliseconds since 1970, or 0 if there is none. */
 export interface ContainerStatus {
-  readonly isUp: boolean;
+  /** While it is "restarting", the engine waits before a restart. With "failed", its last start has failed. */
+  readonly phase: "up" | "restarting" | "down" | "failed";
   readonly startedAt: number;
   /** The last exit, which precedes `startedAt` after a restart. */
   readonly finishedAt: number;
   /** Both engines reset it at a start. */
   readonly exitCode: number;
+  /** True if the kernel has killed any process of this run for lack of memory. */
   readonly wasOutOfMemory: boolean;
   readonly hasMemoryLimit: boolean;
-  /** How often the engine has restarted it by itself. */
+  /** How often the engine has restarted it by itself since the user started it. A restart counts from its wait on. */
   readonly restarts: number;
   /** After which exits the engine restarts it. */
   readonly restartsAfter: "any" | "failure" | "none";
+  /** The most restarts after failures, or 0 for any number. */
+  readonly maxRestarts: number;
   readonly hostname: string;
+  /** False with the logging driver `none`. */
+  readonly hasLog: boolean;
   /** The log of a container with a terminal has no frames. */
   readonly hasTerminal: boolean;
 }
@@ -96,10 +104,10 @@ const asPort = (value: unknown): number | undefined =>
 const listNetworks = (raw: Members): readonly (readonly [string, Members])[] =>
   Object.entries(asMembers(asMembers(raw.NetworkSettings).Networks)).map(([name, one]) => [name, asMembers(one)]);
 
-export const parseContainers = (list: readonly unknown[]): Container[] =>
-  list.map(asMembers).flatMap((raw) => (isEngineId(raw.Id) ? parseContainer(raw.Id, raw) : []));
+export const parseContainers = (list: readonly unknown[], clock = new EngineClock()): Container[] =>
+  list.map(asMembers).flatMap((raw) => (isEngineId(raw.Id) ? parseContainer(raw.Id, raw, clock) : []));
 
-function parseContainer(id: string, raw: Members): Container {
+function parseContainer(id: string, raw: Members, clock: EngineClock): Container {
   const labels = asMembers(raw.Labels);
   // A legacy link adds a name such as `/web/db`.
   const name = asTexts(raw.Names).find((one) => one.lastIndexOf("/") <= 0);
@@ -108,7 +116,7 @@ function parseContainer(id: string, raw: Members): Container {
     name: name?.replace(/^\//, "") || id.slice(0, 12),
     image: asText(raw.Image),
     state: parseState(raw.State),
-    createdAt: typeof raw.Created === "number" ? raw.Created * 1_000 : 0,
+    createdAt: typeof raw.Created === "number" ? clock.toLocal(raw.Created * 1_000) : 0,
     ports: asItems(raw.Ports).map(asMembers).flatMap(parsePort),
     networks: listNetworks(raw).flatMap(([network, settings]) => parseNetwork(network, settings)),
     compose: parseComposeService(labels),
@@ -119,7 +127,7 @@ function parseContainer(id: string, raw: Members): Container {
 /** Podman says "stopping" during the grace period, in which the server still has its port. */
 function parseState(state: unknown): Container["state"] {
   if (state === "running" || state === "stopping") return "running";
-  return state === "paused" ? state : "stopped";
+  return state === "paused" || state === "restarting" ? state : "stopped";
 }
 
 function parsePort(raw: Members): ContainerPort[] {
@@ -186,30 +194,35 @@ const RESTART_POLICIES: ReadonlyMap<unknown, ContainerStatus["restartsAfter"]> =
   ["on-failure", "failure"],
 ]);
 
-/** Both engines write the year 1 for a time that has not come. */
-const asTime = (value: unknown): number => Math.max(0, Date.parse(asText(value)) || 0);
+function parsePhase({ Status: status, Error: error }: Members): ContainerStatus["phase"] {
+  if (status === "restarting") return status;
+  if (parseState(status) !== "stopped") return "up";
+  return asText(error) ? "failed" : "down";
+}
 
-export function parseStatus(response: unknown): ContainerStatus {
+export function parseStatus(response: unknown, clock: EngineClock): ContainerStatus {
   const raw = asMembers(response);
   const state = asMembers(raw.State);
   const host = asMembers(raw.HostConfig);
   const config = asMembers(raw.Config);
   return {
-    isUp: parseState(state.Status) !== "stopped",
-    startedAt: asTime(state.StartedAt),
-    finishedAt: asTime(state.FinishedAt),
+    phase: parsePhase(state),
+    startedAt: clock.parse(asText(state.StartedAt)),
+    finishedAt: clock.parse(asText(state.FinishedAt)),
     exitCode: Number(state.ExitCode) || 0,
     wasOutOfMemory: state.OOMKilled === true,
     hasMemoryLimit: Number(host.Memory) > 0,
     restarts: Number(raw.RestartCount) || 0,
     restartsAfter: RESTART_POLICIES.get(asMembers(host.RestartPolicy).Name) ?? "none",
+    maxRestarts: Number(asMembers(host.RestartPolicy).MaximumRetryCount) || 0,
     hostname: asText(config.Hostname),
+    hasLog: asMembers(host.LogConfig).Type !== "none",
     hasTerminal: config.Tty === true,
   };
 }
 
 /** Whether a container has its ports and addresses. Podman also lists those of a stopped one. */
-export const isUp = ({ state }: Container): boolean => state !== "stopped";
+export const isUp = ({ state }: Container): boolean => state === "running" || state === "paused";
 
 /** A group of containers that were started together: a Compose project, the run of a test, or a single container. */
 export interface ContainerGroup {

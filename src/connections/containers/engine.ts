@@ -14,7 +14,9 @@ import {
   parseDetails,
   parseStatus,
 } from "./container";
-import { ENGINE, EngineClient, type EngineMaker, engineFailure } from "./engine-client";
+import { ENGINE, EngineClient, engineFailure } from "./engine-client";
+import { EngineClock } from "./engine-clock";
+import type { EngineMaker } from "./engine-facts";
 import { listEngineAddresses, readOwnContainerIds } from "./find-engine";
 
 export interface EngineHost {
@@ -47,6 +49,7 @@ export class ContainerEngine {
   /** How the last request for a list has ended, in the words of a problem report. */
   outcome?: string;
   private client?: EngineClient;
+  private lastClock = new EngineClock();
   private listing?: Listing;
   private readonly lists = new SharedTask<Listing>();
   private readonly checks = new SharedTask<Container | undefined>();
@@ -59,6 +62,11 @@ export class ContainerEngine {
   /** The maker of the engine that gave the last list. */
   get maker(): EngineMaker {
     return this.client?.maker ?? "Docker";
+  }
+
+  /** The clock of the engine that gave the last list. It is another object once that clock has been set. */
+  get clock(): EngineClock {
+    return this.lastClock;
   }
 
   get isEnabled(): boolean {
@@ -100,7 +108,7 @@ export class ContainerEngine {
 
   /** Resolves with undefined if the container is gone. */
   async readStatus(id: string, signal: AbortSignal): Promise<ContainerStatus | undefined> {
-    return this.readInspection(id, signal).then(parseStatus, orNothing);
+    return this.readInspection(id, signal).then((raw) => parseStatus(raw, this.clock), orNothing);
   }
 
   /** Lists the host name and the aliases of a running container, in lower case. */
@@ -135,6 +143,7 @@ export class ContainerEngine {
     let containers: readonly Container[] | undefined;
     try {
       this.client = await this.connect(signal);
+      this.lastClock = this.client?.clock ?? this.lastClock;
       containers = this.client && (await this.readList({}, signal).catch(unlessDenied));
     } catch (error) {
       if (isFailure(error) && !signal.aborted) this.outcome = `failed (${error.code})`;
@@ -156,8 +165,8 @@ export class ContainerEngine {
       try {
         const request = { name: "list", query: { all: "1", ...query } } as const;
         const list = await this.request(signal, (client, inner) => client.readJson(request, inner));
-        if (Array.isArray(list)) return parseContainers(list);
-        throw engineFailure("unavailable", text("Its response is not a list of containers."));
+        if (Array.isArray(list)) return parseContainers(list, this.clock);
+        throw engineFailure("unavailable", text("Its response is not a list of containers."), this.maker);
       } catch (error) {
         const ms = LIST_PAUSES_MS[attempt];
         if (ms === undefined || !hasCode(error, "unavailable")) throw error;
@@ -172,7 +181,7 @@ export class ContainerEngine {
     const ms = this.client ? this.host.timeout() : Math.min(MAX_PING_MS, this.host.timeout() / 2);
     for (const address of await listEngineAddresses(this.host.environment)) {
       try {
-        return await withDeadline(ENGINE, ms, signal, (inner) => EngineClient.connect(address, inner));
+        return await withDeadline(ENGINE, ms, signal, (inner) => EngineClient.connect(address, inner, this.clock));
       } catch (error) {
         throwIfAborted(signal);
         if (!isFailure(error) || (error.code === "timeout" && this.client)) throw error;

@@ -34,10 +34,16 @@ export async function listEngineAddresses(env: Environment, platform = process.p
 const atSocket = (socket: string): EngineAddress => ({ host: "localhost", port: 0, socket });
 
 function parseEngineUrl(url: string, env: Environment): EngineAddress[] {
-  const [, scheme, rest = ""] = /^(\w+):\/\/(.*)$/.exec(url.trim()) ?? [];
+  // Docker takes an address without a scheme for TCP.
+  const [, scheme = "tcp", rest = ""] = /^(?:(\w+):\/\/)?(.*)$/.exec(url.trim()) ?? [];
   if (scheme === "unix") return [atSocket(rest)];
   if (scheme === "npipe") return /^[/\\]{2}\.[/\\]pipe[/\\]/.test(rest) ? [atSocket(rest.replaceAll("/", "\\"))] : [];
-  const address = scheme === "tcp" ? parseHostPort(rest.replace(/\/$/, ""), DEFAULT_TCP_PORT) : undefined;
+  // No host, and the address of all interfaces, both mean this machine.
+  const local = rest
+    .replace(/\/$/, "")
+    .replace(/^(?:0\.0\.0\.0)?(?=:\d|$)/, "127.0.0.1")
+    .replace(/^\[::\]/, "[::1]");
+  const address = scheme === "tcp" ? parseHostPort(local, DEFAULT_TCP_PORT) : undefined;
   return address && isLoopback(address.host) && !env.DOCKER_TLS_VERIFY ? [address] : [];
 }
 

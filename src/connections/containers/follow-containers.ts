@@ -23,7 +23,15 @@ const RECONNECT_PAUSE_MS = 2_000;
 const OVERLAP_MS = 2_000;
 
 /** The actions that change a list. */
-const CHANGES: ReadonlySet<ContainerAction> = new Set(["start", "exit", "pause", "unpause", "rename", "remove"]);
+const CHANGES: ReadonlySet<ContainerAction> = new Set([
+  "start",
+  "exit",
+  "stop",
+  "pause",
+  "unpause",
+  "rename",
+  "remove",
+]);
 
 /** Calls the listener with the containers, and again after each change, until the signal is aborted. Never rejects. */
 export async function followContainers(
@@ -48,13 +56,14 @@ async function followStream(
   signal: AbortSignal,
   { onEvent, wait }: Required<FollowOptions>,
 ): Promise<boolean> {
-  const since = String(Math.floor((Date.now() - OVERLAP_MS) / 1_000));
+  const since = Date.now() - OVERLAP_MS;
   const containers = await engine.list(signal);
   listener(containers);
   if (!containers) return false;
-  const query = { since, filters: EVENT_FILTER };
   // Podman may hold back the headers until the first event, so they have no deadline.
   const client = await engine.request(signal, async (found) => found);
+  const { clock } = client;
+  const query = { since: clock.formatSince(since), filters: EVENT_FILTER };
   const events = await client.open({ name: "events", query }, signal);
   let isOutdated = false;
   let isListing = false;
@@ -65,13 +74,13 @@ async function followStream(
       isOutdated = false;
       const latest = await engine.list(signal);
       listener(latest);
-      // Only a new round looks for the engine again without an event.
-      if (!latest) events.destroy();
+      // Only a new round looks for the engine again without an event, or converts times by its new clock.
+      if (!latest || engine.clock !== clock) events.destroy();
     }
     isListing = false;
   };
   try {
-    for await (const event of readEvents(events)) {
+    for await (const event of readEvents(events, clock)) {
       onEvent(event);
       if (!CHANGES.has(event.action)) continue;
       isOutdated = true;

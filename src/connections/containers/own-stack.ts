@@ -74,6 +74,19 @@ export const isRunning = ({ containers }: StackProject): boolean => containers.s
 export const findServiceContainer = (project: StackProject | undefined, service?: string): Container | undefined =>
   project?.containers.find((one) => isUp(one) && one.compose?.service === service && !one.compose?.isFurtherReplica);
 
+/**
+ * Lists the containers that were created in another folder under the name of a stack's project, as in a second clone.
+ * Compose goes by that name alone, so `up` starts them instead of creating the stack's own.
+ */
+export async function listNamesakes(stack: StackName, all: readonly Container[]): Promise<readonly Container[]> {
+  const { path } = await resolvePath(stack.file);
+  const name = stack.project ?? (await readUsualName([path], dirname(path)));
+  const own = (await listStackProjects(stack, all)).flatMap(({ containers }) => containers);
+  const isNamesake = ({ compose }: Container) =>
+    compose?.project === name && !compose.isOneOff && !isSamePath(compose.folder, dirname(path));
+  return all.filter((one) => isNamesake(one) && !own.includes(one));
+}
+
 /** Whether `docker compose` reads a file of this name without `-f`. */
 export const isFoundByCompose = (file: string): boolean =>
   /^(docker-)?compose(\.override)?\.ya?ml$/.test(basename(file));

@@ -22,6 +22,8 @@ export interface Pause {
   readonly from: number;
   /** It is absent while the pause lasts. */
   readonly to?: number;
+  /** When a container was first seen paused, if the engine has forgotten since when. `from` is then only the earliest time. */
+  readonly seenAt?: number;
   /** The latest line at which the program has stood. */
   readonly line?: SourceLine;
   /** The reason of its first stop. It is absent for a container, and in a run that 0.9.0 has stored. */
@@ -68,8 +70,8 @@ export interface ContainerRun extends ProgramRun {
   readonly exit?: ContainerExit;
   /** True if the container no longer exists, and so has no log. */
   readonly isRemoved: boolean;
-  /** The command line that prints the end of its log. */
-  readonly logCommand: string;
+  /** The command line that prints the end of its log. It is absent if there is no log. */
+  readonly logCommand?: string;
 }
 
 export interface RunNetwork {
@@ -82,13 +84,33 @@ export interface RunNetwork {
 
 export interface ContainerExit {
   /**
-   * "finished" has the code 0, and "crash" another one. "kill" is a SIGKILL whose sender is unknown, and "likelyMemory"
-   * such a one in a container with a memory limit. With "unknown", the engine no longer has the event.
+   * - "finished" has the code 0, and "crash" another one.
+   * - "childMemory" follows a kill of one of its processes for lack of memory.
+   * - "kill" is a SIGKILL whose sender is unknown, and "likelyMemory" such a one with a sign of a lack of memory.
+   * - "stopOrKill" is a signal that may have been the user's stop. With "stopOrMemory", it may also be a lack of memory.
+   * - With "unknown", the engine no longer has the code.
    */
-  readonly reason: "stop" | "finished" | "crash" | "memory" | "likelyMemory" | "kill" | "unknown";
+  readonly reason:
+    | "stop"
+    | "finished"
+    | "crash"
+    | "memory"
+    | "childMemory"
+    | "likelyMemory"
+    | "kill"
+    | "stopOrKill"
+    | "stopOrMemory"
+    | "unknown";
   readonly code?: number;
-  /** True if the engine has started the container again by itself, or a stop was part of a restart. */
-  readonly wasRestarted: boolean;
+  /**
+   * What has followed. The engine has "restarted" the container by itself, or a stop was part of a restart. It is
+   * "restarting" while the engine waits to do so, and "stopped" if the user has kept the engine from it.
+   */
+  readonly sequel?: "restarted" | "restarting" | "stopped";
+  /** The time of that stop, if it is known. */
+  readonly stoppedAt?: number;
+  /** True if the engine has restarted it several times, and this run has ended soon after its start. */
+  readonly isInLoop?: boolean;
 }
 
 /** One end of a TCP connection. An IPv4 address is never in its IPv6 form. */

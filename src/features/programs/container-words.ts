@@ -12,11 +12,16 @@ export interface ContainerEventLine {
 /** The latest events that a timeline gets, so that those of the server stay in sight. */
 const MAX_EVENTS = 10;
 
-const CRASHES: readonly ContainerExit["reason"][] = ["crash", "memory", "likelyMemory"];
+const CRASHES: readonly ContainerExit["reason"][] = ["crash", "memory", "childMemory", "likelyMemory"];
 
-/** Whether a run has failed. A kill by an unknown sender may be the user's, unless the engine has restarted it. */
+/** Whether a run has failed. A kill by an unknown sender may be the user's, unless the engine has reacted to it. */
 export const hasCrashed = ({ exit }: ContainerRun): boolean =>
-  exit !== undefined && (CRASHES.includes(exit.reason) || (exit.reason === "kill" && exit.wasRestarted));
+  exit !== undefined &&
+  (CRASHES.includes(exit.reason) || exit.isInLoop === true || (exit.reason === "kill" && exit.sequel !== undefined));
+
+/** Whether the user has stopped the container, at the end of this run or while the engine waited to restart it. */
+export const isLeftStopped = ({ wasStopped, exit }: ContainerRun): boolean =>
+  wasStopped === true || exit?.sequel === "stopped";
 
 /** Whether a run has ended although nobody is known to have asked for that. */
 export const hasEndedByItself = ({ exit }: ContainerRun): boolean => exit !== undefined && exit.reason !== "stop";
@@ -29,9 +34,19 @@ export const listLatestRuns = (runs: readonly ContainerRun[]): readonly Containe
 
 /** Such as "worker-3 exited with code 1, and was restarted", without a period. */
 export function describeExit({ name, exit }: ContainerRun): Text {
-  if (exit?.reason === "stop" && exit.wasRestarted) return text("{0} was restarted on request", name);
   const words = nameExit(name, exit);
-  return exit?.wasRestarted ? text("{0}, and was restarted", words) : words;
+  switch (exit?.sequel) {
+    case "restarted":
+      return exit.reason === "stop"
+        ? text("{0} was restarted on request", name)
+        : text("{0}, and was restarted", words);
+    case "restarting":
+      return text("{0}, and is waiting to be restarted", words);
+    case "stopped":
+      return text("{0}, and was then stopped", words);
+    default:
+      return words;
+  }
 }
 
 /** The exit as a sentence with its time. */
@@ -44,6 +59,15 @@ function nameExit(name: string, exit: ContainerExit | undefined): Text {
       return text("{0} was stopped", name);
     case "memory":
       return text("{0} was killed for lack of memory", name);
+    case "childMemory":
+      return text(
+        "{0} exited with code {1} after one of its processes was killed for lack of memory",
+        name,
+        `${exit.code}`,
+      );
+    case "stopOrKill":
+    case "stopOrMemory":
+      return text("{0} was stopped or killed", name);
     case "likelyMemory":
       return text("{0} was killed, probably for lack of memory", name);
     case "kill":
@@ -55,7 +79,8 @@ function nameExit(name: string, exit: ContainerExit | undefined): Text {
   }
 }
 
-export function describeContainerPause({ name }: ContainerRun, { from, to }: Pause, now: number): Text {
+export function describeContainerPause({ name }: ContainerRun, { from, to, seenAt }: Pause, now: number): Text {
+  if (seenAt !== undefined) return to === undefined ? text("{0} is paused.", name) : text("{0} was paused.", name);
   const length = duration(Math.max(1_000, (to ?? now) - from));
   return to === undefined
     ? text("{0} is paused, and has been for {1}.", name, length)
@@ -66,7 +91,8 @@ export function describeContainerPause({ name }: ContainerRun, { from, to }: Pau
 export function listContainerEvents(runs: readonly ContainerRun[], period: Period): readonly ContainerEventLine[] {
   const latest = new Set(listLatestRuns(runs));
   // A pause that lasts, or an exit without a later start, is still the state of its container.
-  const isLasting = ({ run, at }: ContainerEventLine) => latest.has(run) && at === (run.to ?? findOpenPause(run)?.from);
+  const isLasting = ({ run, at }: ContainerEventLine) =>
+    latest.has(run) && at >= (run.to ?? findOpenPause(run)?.from ?? Infinity);
   return runs
     .flatMap(listRunEvents)
     .filter((event) => event.at <= period.to && (event.at >= period.from || isLasting(event)))
@@ -75,13 +101,18 @@ export function listContainerEvents(runs: readonly ContainerRun[], period: Perio
 }
 
 function listRunEvents(run: ContainerRun): readonly ContainerEventLine[] {
-  const { name, to, pauses } = run;
+  const { name, to, pauses, exit } = run;
   const events: ContainerEventLine[] = [];
-  for (const { from, to: end } of pauses) {
-    events.push({ at: from, text: text("{0} was paused", name), run, isCrash: false });
-    if (end !== undefined && end !== to)
-      events.push({ at: end, text: text("{0} continued after {1}", name, duration(end - from)), run, isCrash: false });
+  const add = (at: number, words: Text, isCrash = false) => events.push({ at, text: words, run, isCrash });
+  for (const { from, to: end, seenAt } of pauses) {
+    if (seenAt === undefined) add(from, text("{0} was paused", name));
+    if (end === undefined || end === to) continue;
+    const length = duration(end - from);
+    add(end, seenAt === undefined ? text("{0} continued after {1}", name, length) : text("{0} continued", name));
   }
-  if (to !== undefined) events.push({ at: to, text: describeExit(run), run, isCrash: hasCrashed(run) });
+  if (to === undefined) return events;
+  const stoppedAt = exit?.stoppedAt;
+  add(to, stoppedAt === undefined ? describeExit(run) : nameExit(name, exit), hasCrashed(run));
+  if (stoppedAt !== undefined) add(stoppedAt, text("{0} was stopped", name));
   return events;
 }

@@ -33,10 +33,9 @@ describe("a listed container", () => {
   });
 
   it("is up only while it has its ports", () => {
-    const states = { running: "running", stopping: "running", paused: "paused" };
+    const states = { running: "running", stopping: "running", paused: "paused", restarting: "restarting" };
     for (const [State, expected] of Object.entries(states)) assert.equal(parse({ State }).state, expected);
-    for (const State of ["created", "restarting", "removing", "exited", "dead"])
-      assert.equal(parse({ State }).state, "stopped");
+    for (const State of ["created", "removing", "exited", "dead"]) assert.equal(parse({ State }).state, "stopped");
   });
 
   it("has only TCP ports, and none is published at port 0", () => {

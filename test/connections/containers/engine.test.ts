@@ -67,7 +67,8 @@ for (const form of ALL_FORMS)
             hostPort: 32_768,
             hostAddress,
           })),
-          { port: 16_379, hostPort: undefined, hostAddress: "" },
+          // Podman lists only published ports.
+          ...(isPodman ? [] : [{ port: 16_379, hostPort: undefined, hostAddress: "" }]),
         ],
         networks: [
           {
@@ -119,7 +120,7 @@ for (const form of ALL_FORMS)
       const { engine, cache } = await listContainers();
       await engine.inspect(cache, NEVER);
       await engine.refresh(cache, NEVER);
-      const prefix = { "Docker 25": "GET /v1.44", "Docker 29": "GET /v1.52", "Podman 4": "GET /v1.41" }[form];
+      const prefix = { "Docker 28": "GET /v1.51", "Docker 29": "GET /v1.52", "Podman 4": "GET /v1.41" }[form];
       const paths = [LIST, `/containers/${cache.id}/json`, LIST];
       assert.deepEqual(fake.requests, ["GET /_ping", ...paths.map((path) => prefix + path)]);
       await eventually("no socket", () => fake.sockets.size === 0);

@@ -56,6 +56,22 @@ describe("the addresses of a container engine", () => {
     }
   });
 
+  it("are this machine for each of Docker's ways to write that", async () => {
+    for (const [url, expected] of [
+      ["localhost:2376", "localhost:2376"],
+      ["tcp://:2376", "127.0.0.1:2376"],
+      [":2376", "127.0.0.1:2376"],
+      ["tcp://0.0.0.0:2376", "127.0.0.1:2376"],
+      ["tcp://", "127.0.0.1:2375"],
+      ["tcp://[::]:2376", "::1:2376"],
+      ["build.invalid:2375", ""],
+      ["tcp://0.0.0.0.invalid:2375", ""],
+    ]) {
+      const addresses = await listEngineAddresses({ DOCKER_HOST: url });
+      assert.equal(addresses.map(({ host, port }) => `${host}:${port}`).join(), expected, url);
+    }
+  });
+
   it("are none if the engine is on another machine", async () => {
     for (const url of ["ssh://ada@build.invalid", "tcp://build.invalid:2375", "npipe:////build/pipe/docker_engine"]) {
       writeContext("remote", url);

@@ -19,7 +19,7 @@ export async function findGroups(specs: readonly ContainerSpec[], containers = t
   const inspect = async ({ id, name }: Container) => {
     inspected.push(name);
     const spec = specs.find((one) => idOf(one) === id);
-    return spec && parseDetails(formatInspection(spec, "Docker 29"));
+    return spec && parseDetails(formatInspection(spec, "Docker 28"));
   };
   const host = { systems, env: { HOME_TOKEN: "of-the-user" }, parseConnectionString, fromClientProperties };
   const groups = await listServerGroups(containers, { inspect }, host, NEVER);

@@ -54,7 +54,11 @@ export function contained(name: string, from: number, host?: number) {
     isServer: service === "server",
     end(to: number, reason: ContainerExit["reason"] = "crash", wasRestarted = false) {
       const code = reason === "finished" ? 0 : 1;
-      Object.assign(container, { to, exit: { reason, code, wasRestarted }, wasStopped: reason === "stop" });
+      Object.assign(container, {
+        to,
+        exit: { reason, code, sequel: wasRestarted ? "restarted" : undefined },
+        wasStopped: reason === "stop",
+      });
       return program;
     },
   };

@@ -1,10 +1,11 @@
 // @needs engine @gate
 
 import assert from "node:assert/strict";
-import { podman } from "../../../dev/containers/clients";
+import { runEngine } from "../../../dev/containers/clients";
 import { english } from "../../../src/core/text";
 import { lockDetails } from "../../../src/vscode/panels/pages/locks/lock-details";
 import { runMain } from "../../cli/run-main";
+import { withEngineBehind } from "../../support/containers/clock";
 import { ComposeProject } from "../../support/containers/compose";
 import { formatSections, readGroupPage } from "../../support/containers/page-text";
 import { openProjectWindow, type ProjectWindow } from "../../support/containers/project-window";
@@ -61,9 +62,9 @@ describe("a stream's consumer in a container", () => {
 
   it("has its container's name, and its pauses", async () => {
     await eventually(async () => assert.match((await read()).details, /^worker-1 \([\da-f]{12}\)/m));
-    await podman("pause", "parcels-worker-1");
+    await runEngine("pause", "parcels-worker-1");
     await eventually(async () => assert.match((await read()).details, /^worker-1 is paused/m));
-    await podman("unpause", "parcels-worker-1");
+    await runEngine("unpause", "parcels-worker-1");
   });
 
   it("has that name in the profiler", async () => {
@@ -106,6 +107,26 @@ describe("a stream's consumer in a container", () => {
     assert.match(json.stdout, /container-crash-loop/);
     assert.equal(table.code, json.code);
     assert.ok(![table.stdout, table.stderr, json.stdout, ...window.log].join().includes(SECRET));
+  });
+
+  it("keeps exiting by our clock if the engine's is behind or ahead", async () => {
+    for (const ms of [90_000, -90_000])
+      await withEngineBehind(ms, async () => {
+        const { stdout } = await run("lag", url, "--json");
+        assert.match(stdout, /container-crash-loop/);
+        const [, at] = /.*"at": ?(\d+),\s*"text": ?"worker-1 exited/s.exec(stdout) ?? [];
+        // Docker waits for up to a minute between two runs.
+        const age = Date.now() - Number(at);
+        assert.ok(age > -2_000 && age < 80_000, `${age} ms`);
+      });
+    // This window has followed the engine since before its clock was set.
+    await withEngineBehind(90_000, () =>
+      eventually(async () => {
+        const page = await read();
+        assert.ok(Date.now() - (page.group.containers?.note?.run.to ?? 0) < 80_000);
+        assert.match(await page.readLog(), new RegExp(`no address for ${SECRET}$`));
+      }),
+    );
   });
 
   it("is still known after its server has been replaced", async () => {

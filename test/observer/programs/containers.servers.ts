@@ -1,13 +1,14 @@
 // @needs engine:kafka engine:workers
 
 import assert from "node:assert/strict";
-import { podman } from "../../../dev/containers/clients";
+import { removeContainers, runEngine } from "../../../dev/containers/clients";
 import { english } from "../../../src/core/text";
 import { TableWriter } from "../../../src/vscode/panels/frame/table-writer";
 import { lockDetails } from "../../../src/vscode/panels/pages/locks/lock-details";
 import { nameClients } from "../../../src/vscode/panels/pages/locks/lock-findings";
 import { writeRecordedDetails } from "../../../src/vscode/panels/pages/locks/recording-details";
 import { runMain } from "../../cli/run-main";
+import { withEngineBehind } from "../../support/containers/clock";
 import type { ComposeProject } from "../../support/containers/compose";
 import { formatSections, readGroupPage } from "../../support/containers/page-text";
 import { openProjectWindow, type ProjectWindow } from "../../support/containers/project-window";
@@ -44,7 +45,8 @@ describe("workers in containers, each beside a healthy twin", () => {
     const { members, partitions } = (await read()).group.sample;
     const { host } = members?.find(({ id }) => id === partitions[partition]?.member) ?? assert.fail("no owner");
     for (const name of [`${service}-1`, `${service}-2`])
-      if ((await podman("inspect", `parcels-${name}`)).includes(`"IPAddress": "${host.replace("/", "")}"`)) return name;
+      if ((await runEngine("inspect", `parcels-${name}`)).includes(`"IPAddress": "${host.replace("/", "")}"`))
+        return name;
     return assert.fail(host);
   }
 
@@ -88,7 +90,7 @@ describe("workers in containers, each beside a healthy twin", () => {
         }),
       ),
     );
-    project = await startWorkersProject(services);
+    project = await startWorkersProject([...services, { name: "clocks", language: "Python" }]);
   });
 
   beforeEach(async () => {
@@ -97,10 +99,23 @@ describe("workers in containers, each beside a healthy twin", () => {
 
   afterEach(async () => {
     await window.close();
-    await podman("rm", "--force", "--time=0", "--ignore", ...[1, 2, 3].map((number) => `parcels-${service}-${number}`));
+    await removeContainers(...[1, 2, 3].map((number) => `parcels-${service}-${number}`));
   });
 
   after(() => project?.down());
+
+  it("names a group's members if the engine's clock is a minute behind or ahead", async () => {
+    service = "clocks";
+    await produce(project, service, "0=print", "1=print");
+    await project.up(service);
+    await waitUntilSettled();
+    for (const ms of [60_000, -60_000])
+      await withEngineBehind(ms, async () => {
+        const other = await openProjectWindow(project);
+        const { details } = await read(other).finally(other.close);
+        assert.match(details, /^clocks-1 \| Running.*has clocks\/\d.*^clocks-2 \| Running.*has clocks\/\d/ms);
+      });
+  });
 
   for (const language of LANGUAGES) {
     it(`turns red at the second crash, also for a page that is opened later (${language})`, async () => {
@@ -130,7 +145,7 @@ describe("workers in containers, each beside a healthy twin", () => {
       service = nameService("down", language);
       await produce(project, service, "0=print", "1=print", "1=crash");
       await project.up(service);
-      await podman("wait", `parcels-${service}-1`, `parcels-${service}-2`);
+      await runEngine("wait", `parcels-${service}-1`, `parcels-${service}-2`);
       const page = await waitForPage(/^\w+ keeps exiting/);
       for (const number of [1, 2])
         assert.match(page.details, new RegExp(`^${service}-${number} exited with code 1 \\|`, "m"));
@@ -149,11 +164,11 @@ describe("workers in containers, each beside a healthy twin", () => {
     it(`shows a paused container in gray (${language})`, async () => {
       await start("pause", language);
       const owner = await findOwner(0);
-      await podman("pause", `parcels-${owner}`);
+      await runEngine("pause", `parcels-${owner}`);
       await produce(project, service, "0=print", "1=print");
       const page = await waitForPage(new RegExp(`^${owner} is paused`));
       assert.match(page.row, /^Paused · .*\(muted\)$/);
-      await podman("unpause", `parcels-${owner}`);
+      await runEngine("unpause", `parcels-${owner}`);
       await waitUntilSettled();
       assert.deepEqual((await waitForPage(new RegExp(`^${owner} continued after`, "m"))).alerts, []);
     });

@@ -1,14 +1,41 @@
-// Invented containers, in the forms in which the engines describe them. Docker's forms follow the schemas of its API's
-// specification, except that Docker sends null for an empty list or map. Podman's are those of version 4.3.
+// Invented containers, in the forms in which the engines describe them. Each form is a recorded response with other names
+// and addresses. test/connections/containers/engine-facts.servers.ts records them.
 import { hash } from "node:crypto";
+import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { type Container, parseContainers } from "../../../src/connections/containers/container";
 
-/** The versions of the API, and the oldest that each engine accepts. */
+interface WithNetworks {
+  readonly NetworkSettings: { readonly Networks: Readonly<Record<string, Readonly<Record<string, unknown>>>> };
+}
+
+interface RecordedContainer {
+  readonly summary: WithNetworks & {
+    readonly Image: string;
+    readonly Ports: readonly { readonly PublicPort?: number }[];
+  };
+  readonly inspection: WithNetworks & { readonly State: object; readonly Config: object };
+}
+
+interface Recording {
+  /** The headers `Api-Version` and `Libpod-Api-Version`. */
+  readonly version: string;
+  readonly libpod?: string;
+  readonly event: { readonly id?: string };
+  readonly running: RecordedContainer;
+  readonly exited: RecordedContainer;
+}
+
+const read = (name: string): Recording => JSON.parse(readFileSync(join(__dirname, "recorded", `${name}.json`), "utf8"));
+
+const DOCKER = read("docker");
+
+/** Each with the oldest version of the API that it accepts. */
 export const ENGINE_FORMS = {
-  "Docker 25": { version: "1.44", minVersion: "1.24" },
-  "Docker 29": { version: "1.52", minVersion: "1.44" },
-  "Podman 4": { version: "1.41", minVersion: "1.24" },
+  "Docker 28": { ...DOCKER, minVersion: "1.24" },
+  // It has not run here. By the API's change log, its events lack `status`, `id` and `from`.
+  "Docker 29": { ...DOCKER, version: "1.52", minVersion: "1.44", event: { ...DOCKER.event, id: undefined } },
+  "Podman 4": { ...read("podman"), minVersion: "1.24" },
 } as const;
 
 export type EngineForm = keyof typeof ENGINE_FORMS;
@@ -70,88 +97,90 @@ export function composeService(folder: string, service: string, options: Service
 
 /** The containers as the product holds them after a list. */
 export const toContainers = (...specs: readonly ContainerSpec[]): Container[] =>
-  parseContainers(specs.map((spec) => formatSummary(spec, "Docker 29")));
+  parseContainers(specs.map((spec) => formatSummary(spec, "Docker 28")));
 
-const hasResources = ({ state = "running" }: ContainerSpec, form: EngineForm): boolean =>
-  form === "Podman 4" || state === "running" || state === "paused";
+const findRecorded = ({ state = "running" }: ContainerSpec, form: EngineForm): RecordedContainer =>
+  ENGINE_FORMS[form][state === "running" || state === "paused" ? "running" : "exited"];
 
 const formatImage = ({ image = "redis:7" }: ContainerSpec, form: EngineForm): string =>
-  form === "Podman 4" ? `docker.io/${image.includes("/") ? "" : "library/"}${image}` : image;
+  ENGINE_FORMS[form].running.summary.Image.replace(image.includes("/") ? /(library\/)?redis:7/ : "redis:7", image);
 
 function formatPorts(spec: ContainerSpec, form: EngineForm): readonly object[] {
-  const addresses = spec.hostAddress ? [spec.hostAddress] : form === "Podman 4" ? [undefined] : ["0.0.0.0", "::"];
-  return Object.entries(hasResources(spec, form) ? (spec.ports ?? {}) : {}).flatMap(([port, hostPort]) => {
-    const exposed = { PrivatePort: Number(port), Type: "tcp" };
-    return hostPort === null ? exposed : addresses.map((IP) => ({ IP, PublicPort: hostPort, ...exposed }));
+  const { Ports: recorded } = findRecorded(spec, form).summary;
+  return Object.entries(spec.ports ?? {}).flatMap(([port, hostPort]) => {
+    const like = recorded.filter(({ PublicPort }) => (PublicPort === undefined) === (hostPort === null));
+    const IP = hostPort === null ? undefined : spec.hostAddress;
+    const own = { PrivatePort: Number(port), PublicPort: hostPort ?? undefined, ...(IP && { IP }) };
+    return like.slice(0, IP ? 1 : undefined).map((one) => ({ ...one, ...own }));
   });
 }
 
-function formatNetworks(spec: ContainerSpec, form: EngineForm, isInspection: boolean): object {
-  const isAttached = hasResources(spec, form);
-  const aliases = isInspection || form === "Podman 4" ? (spec.aliases ?? null) : null;
-  const entries = Object.entries(spec.networks ?? {}).map(([name, address]) => [
-    name,
-    {
-      IPAMConfig: null,
-      Links: null,
-      Aliases: aliases,
-      DriverOpts: null,
+/** A member that is empty in the recording stays so. */
+function formatNetworks(spec: ContainerSpec, { NetworkSettings: settings }: WithNetworks): object {
+  const [recorded = {}] = Object.values(settings.Networks);
+  const entries = Object.entries(spec.networks ?? {}).map(([name, address]) => {
+    const own = {
+      Aliases: spec.aliases ?? null,
+      DNSNames: [spec.name, ...(spec.aliases ?? [])],
       NetworkID: hash("sha256", name),
-      Gateway: isAttached ? address.replace(/\d+$/, "1") : "",
-      IPAddress: isAttached ? address : "",
-      IPPrefixLen: isAttached ? 24 : 0,
-      IPv6Gateway: "",
-      GlobalIPv6Address: "",
-      GlobalIPv6PrefixLen: 0,
-      ...(form !== "Podman 4" && { DNSNames: isInspection ? [spec.name, ...(aliases ?? [])] : null }),
-      ...(form === "Docker 29" && { GwPriority: 0 }),
-    },
-  ]);
-  return Object.fromEntries(entries);
+      Gateway: address.replace(/\d+$/, "1"),
+      IPAddress: address,
+    };
+    return [name, { ...recorded, ...Object.fromEntries(Object.entries(own).filter(([key]) => recorded[key])) }];
+  });
+  return { ...settings, Networks: Object.fromEntries(entries) };
 }
 
 /** An item of `GET /containers/json`. */
-export const formatSummary = (spec: ContainerSpec, form: EngineForm): object => ({
-  Id: idOf(spec),
-  Names: [`/${spec.name}`],
-  Image: formatImage(spec, form),
-  ImageID: `sha256:${hash("sha256", formatImage(spec, form))}`,
-  Command: [...(spec.entrypoint ?? []), ...(spec.command ?? [])].join(" "),
-  Created: spec.created ?? 1_800_000_000,
-  Ports: formatPorts(spec, form),
-  Labels: spec.labels ?? (form === "Podman 4" ? null : {}),
-  State: spec.state ?? "running",
-  Status: "",
-  NetworkSettings: { Networks: formatNetworks(spec, form, false) },
-  Mounts: [],
-  ...(form !== "Podman 4" && { HostConfig: { NetworkMode: Object.keys(spec.networks ?? {})[0] ?? "none" } }),
-  ...(form === "Docker 29" && { Health: { Status: "none", FailingStreak: 0 } }),
-});
+export function formatSummary(spec: ContainerSpec, form: EngineForm): object {
+  const { summary } = findRecorded(spec, form);
+  return {
+    ...summary,
+    Id: idOf(spec),
+    Names: [`/${spec.name}`],
+    Image: formatImage(spec, form),
+    Command: [...(spec.entrypoint ?? []), ...(spec.command ?? [])].join(" "),
+    Created: spec.created ?? 1_800_000_000,
+    Ports: formatPorts(spec, form),
+    Labels: spec.labels ?? null,
+    State: spec.state ?? "running",
+    NetworkSettings: formatNetworks(spec, summary),
+  };
+}
 
 /** The response to `GET /containers/ID/json`. */
-export const formatInspection = (spec: ContainerSpec, form: EngineForm): object => ({
-  Id: idOf(spec),
-  Name: `/${spec.name}`,
-  State: { Status: spec.state ?? "running", ExitCode: 0 },
-  ExecIDs: null,
-  Config: {
-    Hostname: spec.hostname ?? idOf(spec).slice(0, 12),
-    Image: formatImage(spec, form),
-    Entrypoint: spec.entrypoint ?? null,
-    Cmd: spec.command ?? null,
-    Env: spec.variables ?? null,
-    Labels: spec.labels ?? {},
-  },
-  NetworkSettings: { ...(form !== "Docker 29" && { IPAddress: "" }), Networks: formatNetworks(spec, form, true) },
-});
+export function formatInspection(spec: ContainerSpec, form: EngineForm): object {
+  const { inspection } = findRecorded(spec, form);
+  return {
+    ...inspection,
+    Id: idOf(spec),
+    Name: `/${spec.name}`,
+    State: { ...inspection.State, Status: spec.state ?? "running" },
+    Config: {
+      ...inspection.Config,
+      Hostname: spec.hostname ?? idOf(spec).slice(0, 12),
+      Image: formatImage(spec, form),
+      Entrypoint: spec.entrypoint ?? null,
+      Cmd: spec.command ?? null,
+      Env: spec.variables ?? null,
+      Labels: spec.labels ?? {},
+    },
+    NetworkSettings: formatNetworks(spec, inspection),
+  };
+}
 
-/** A line of `GET /events`. Version 1.52 has dropped `status`, `id` and `from`. */
-export const formatEvent = (spec: ContainerSpec, action: string, form: EngineForm): object => ({
-  ...(form !== "Docker 29" && { status: action, id: idOf(spec), from: formatImage(spec, form) }),
-  Type: "container",
-  Action: action,
-  Actor: { ID: idOf(spec), Attributes: { ...spec.labels, name: spec.name, image: formatImage(spec, form) } },
-  scope: "local",
-  time: 1_800_000_000,
-  timeNano: 1_800_000_000e9,
-});
+/** A line of `GET /events`. */
+export function formatEvent(spec: ContainerSpec, action: string, form: EngineForm): object {
+  const { event } = ENGINE_FORMS[form];
+  const image = formatImage(spec, form);
+  return {
+    ...event,
+    status: event.id && action,
+    id: event.id && idOf(spec),
+    from: event.id && image,
+    Action: action,
+    Actor: { ID: idOf(spec), Attributes: { ...spec.labels, name: spec.name, image } },
+    time: 1_800_000_000,
+    timeNano: 1_800_000_000e9,
+  };
+}

@@ -1,4 +1,4 @@
-// An engine without containers of its own, for Docker's forms and for faults that a real engine cannot be made to show.
+// An engine without containers of its own, for tests without root and for faults that a real engine cannot be made to show.
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
@@ -73,9 +73,10 @@ export class FakeEngine {
   private respond(request: IncomingMessage, response: ServerResponse): void {
     const { pathname, searchParams } = new URL(request.url ?? "", "http://localhost");
     this.requests.push(`${request.method} ${pathname}`);
-    const { version, minVersion } = ENGINE_FORMS[this.form];
+    const { version, minVersion, libpod } = ENGINE_FORMS[this.form];
     const [, asked = version, path = ""] = /^(?:\/v([\d.]+))?(.*)$/.exec(pathname) ?? [];
     response.setHeader("Api-Version", version);
+    if (libpod) response.setHeader("Libpod-Api-Version", libpod);
     const fault = this.faults.get(path);
     if (fault) fault(response);
     else if (asked < minVersion || (asked > version && this.form !== "Podman 4"))

@@ -1,47 +1,32 @@
 import { shown } from "../../../core/bytes";
 import { type ContainerRun, TOLERANCE_MS } from "../../../core/contract/programs";
 import { formatLogCommand } from "../command-lines";
-import type { ComposeService, Container, ContainerStatus } from "../container";
+import { type ComposeService, type Container, type ContainerStatus, isUp } from "../container";
 import type { ContainerEvent } from "../container-events";
-import type { EngineMaker } from "../engine-client";
+import { ENGINE_FACTS, type EngineFacts, type EngineMaker } from "../engine-facts";
 import { classifyExit } from "./classify-exit";
+import type { RunEvidence } from "./run-evidence";
+import { dropOpenPause, notePaused, setPaused } from "./run-pauses";
 
 /** The most runs that are kept of one container. The oldest are dropped. */
 const MAX_RUNS = 50;
-const MAX_PAUSES = 20;
-/** The longest grace period between a request to stop and the exit. The default is 10 s. */
-const MAX_GRACE_MS = 120_000;
-/** Docker waits for up to a minute before it restarts a container that keeps exiting. */
-const MAX_BACKOFF_MS = 70_000;
-/** Compose removes the containers of a service once all of them have stopped. */
-const MAX_REMOVAL_MS = 15_000;
-const MAX_RESTART_MS = 3_000;
-/** The kernel may kill a child for lack of memory, after which its parent exits. */
-const MAX_DEATH_MS = 10_000;
 /** SIGINT, SIGQUIT, SIGKILL and SIGTERM. Others, such as SIGHUP, ask a program to reload. */
 const ENDING_SIGNALS: readonly unknown[] = [undefined, 2, 3, 9, 15];
+/** The event of a start or an exit follows the time that an inspection gives by at most this much. */
+const MAX_EVENT_DELAY_MS = 10_000;
 
-type Mutable<T> = { -readonly [K in keyof T]: T[K] };
-
-interface Entry {
-  readonly run: Mutable<ContainerRun>;
-  code?: number;
-  requestedAt?: number;
-  outOfMemoryAt?: number;
-  /** True if Podman has announced that it restarts the container, or an inspection has counted that. */
-  isRestarted?: boolean;
-  /** True if only an inspection has shown the exit, so that a restart has left no event either. */
-  lacksEvents?: boolean;
-}
-
-/** The runs of one container, from its events, the lists in which it was, and its inspections. */
+/**
+ * The runs of one container. Its lists and inspections tell its present state, and its events add the past. Any of them
+ * may be ahead of the others, so each fact goes to the run of its own time.
+ */
 export class ContainerRecord {
   /** The names of all networks in which it was seen. A stopped container is listed without any. */
   readonly networks = new Set<string>();
-  /** Whether it has started or exited since its last inspection. */
+  /** Whether its state may differ from its last inspection. */
   needsStatus = true;
   removedAt?: number;
-  private entries: readonly Entry[] = [];
+  private readonly facts: EngineFacts;
+  private entries: readonly RunEvidence[] = [];
   private status?: ContainerStatus;
   private listed?: Container;
   private lastEventAt = 0;
@@ -52,7 +37,9 @@ export class ContainerRecord {
     private name: string,
     readonly compose: ComposeService | undefined,
     private readonly maker: EngineMaker,
-  ) {}
+  ) {
+    this.facts = ENGINE_FACTS[maker];
+  }
 
   get runs(): readonly ContainerRun[] {
     return this.entries.map(({ run }) => run);
@@ -67,22 +54,14 @@ export class ContainerRecord {
   take(event: ContainerEvent): void {
     if (this.isKnown(event)) return;
     const { action, at } = event;
-    const last = this.entries.at(-1);
-    const open = this.findOpen();
-    if (action === "start") this.begin(at);
-    else if (action === "exit") this.takeExit(event);
-    else if (action === "remove") this.removedAt = at;
-    else if (action === "pause" || action === "unpause") this.setPaused(open ?? this.begin(0), action === "pause", at);
-    else if (action === "outOfMemory" && last) last.outOfMemoryAt = at;
-    else if (action === "kill" && ENDING_SIGNALS.includes(event.signal))
-      (open ?? last ?? this.begin(0)).requestedAt = at;
-    else if (action === "stop") (last ?? this.begin(0)).requestedAt = at;
-    else if (action === "restart" && this.maker === "Podman") {
-      // Podman reports the user's restart before the exit, and its own one after it. Docker reports it after the start.
-      if (last && !open) last.isRestarted = true;
-      else (open ?? this.begin(0)).requestedAt = at;
-    }
-    this.needsStatus ||= action === "start" || action === "exit";
+    const entry = this.entries.findLast(({ run }) => run.from <= at);
+    if (action === "remove") this.removedAt = at;
+    else if (action === "start") this.takeStart(entry, at);
+    // The run of an event may be older than the first one that an inspection has shown.
+    else if (action !== "rename" && (entry || !this.entries.length)) this.takeInRun(entry, event);
+    this.needsStatus ||= action === "start" || action === "exit" || action === "stop";
+    // The list is outdated, and the next run may get another address.
+    if (action === "exit" || action === "pause" || action === "unpause") this.listed = undefined;
     this.update();
   }
 
@@ -94,29 +73,23 @@ export class ContainerRecord {
     this.removedAt = listed ? undefined : (this.removedAt ?? now);
     for (const { name } of listed?.networks ?? []) this.networks.add(name);
     // The events and the list disagree if one was lost, or is still on its way.
-    if (listed && (listed.state === "stopped") !== !this.findOpen()) this.needsStatus = true;
+    if (listed && isUp(listed) === !this.findOpen()) this.needsStatus = true;
     this.applyList(now);
     this.update();
   }
 
-  /** Fills in what the events lack, because it happened before the engine's oldest one, or while nobody listened. */
+  /** Takes the present state, whose events may be gone or still on their way. */
   learn(status: ContainerStatus, now: number): void {
-    const { isUp, startedAt, finishedAt } = status;
     this.status = status;
-    this.needsStatus = false;
-    const last = this.entries.at(-1);
-    const isNewRun = startedAt > Math.max(last?.run.from ?? 0, last?.run.to ?? 0) + (last ? TOLERANCE_MS : 0);
-    if (last?.run.from === 0 && startedAt <= (last.run.to ?? Infinity)) last.run.from = startedAt;
-    else if (isNewRun) {
-      const hadRun = isUp && status.restarts > 0 && finishedAt > (last?.run.to ?? 0) + TOLERANCE_MS;
-      if (hadRun) this.close(this.findOpen() ?? this.begin(0), finishedAt, { isRestarted: true, lacksEvents: true });
-      this.begin(startedAt);
+    const entry = status.startedAt > 0 ? this.findInspected(status) : undefined;
+    if (entry && status.phase === "up") this.noteRestart(entry, status);
+    else if (entry) {
+      if (entry.run.to === undefined) this.close(entry, status.finishedAt, { code: status.exitCode });
+      entry.inspected = status;
+      entry.restarts = status.restarts;
     }
-    const latest = this.entries.at(-1);
-    if (latest && !isUp && finishedAt >= latest.run.from) {
-      if (latest.run.to === undefined) this.close(latest, finishedAt, { code: status.exitCode, lacksEvents: true });
-      if (status.wasOutOfMemory) latest.outOfMemoryAt = latest.run.to;
-    }
+    // `docker kill` ends a wait without any event.
+    this.needsStatus = status.phase === "restarting" || (status.phase === "up") !== (this.findOpen() !== undefined);
     this.applyList(now);
     this.update();
   }
@@ -137,45 +110,82 @@ export class ContainerRecord {
     return false;
   }
 
-  private findOpen(): Entry | undefined {
+  private findOpen(): RunEvidence | undefined {
     const last = this.entries.at(-1);
     return last?.run.to === undefined ? last : undefined;
   }
 
   /** @param from 0 if the start is unknown. */
-  private begin(from: number): Entry {
-    const open = this.findOpen();
-    // An inspection may have shown this start before its event has arrived.
-    if (open && Math.abs(open.run.from - from) <= TOLERANCE_MS) return open;
-    if (open) this.close(open, from, { lacksEvents: true });
+  private create(from: number): RunEvidence {
     const { id, service, shortName: name } = this;
-    const logCommand = formatLogCommand(this.maker, id);
-    const entry: Entry = {
-      run: { kind: "container", id, name, service, logCommand, from, pauses: [], networks: [], isRemoved: false },
-    };
-    this.entries = [...this.entries.slice(1 - MAX_RUNS), entry];
+    return { run: { kind: "container", id, name, service, from, pauses: [], networks: [], isRemoved: false } };
+  }
+
+  /** A run that is still open has ended at an unknown time, and is dropped. */
+  private begin(from: number): RunEvidence {
+    const entry = this.create(from);
+    this.entries = [...this.entries.filter(({ run }) => run.to !== undefined).slice(1 - MAX_RUNS), entry];
     return entry;
   }
 
-  private takeExit({ at, exitCode: code }: ContainerEvent): void {
-    const last = this.entries.at(-1);
-    const isSeen = last?.run.to !== undefined && Math.abs(last.run.to - at) <= TOLERANCE_MS;
-    this.close(isSeen ? last : (this.findOpen() ?? this.begin(last?.run.to ?? 0)), at, { code, lacksEvents: false });
-    // The next run may get another address.
-    this.listed = undefined;
-  }
-
-  private close(entry: Entry, at: number, evidence: Omit<Entry, "run">): void {
-    this.setPaused(entry, false, at);
+  private close(entry: RunEvidence, at: number, evidence: Omit<RunEvidence, "run"> = {}): void {
+    if (evidence.hasExitEvent) setPaused(entry.run, false, at);
+    else dropOpenPause(entry.run);
     entry.run.to = at;
     Object.assign(entry, evidence);
   }
 
-  private setPaused({ run }: Entry, isPaused: boolean, at: number): void {
-    const last = run.pauses.at(-1);
-    if (last && last.to === undefined) {
-      if (!isPaused) run.pauses = [...run.pauses.slice(0, -1), { ...last, to: at }];
-    } else if (isPaused) run.pauses = [...run.pauses.slice(1 - MAX_PAUSES), { from: at }];
+  private takeStart(entry: RunEvidence | undefined, at: number): void {
+    // An inspection may have shown this start, or a later one, before the event has arrived.
+    if (entry && !entry.hasStartEvent && !entry.hasExitEvent && at - entry.run.from <= MAX_EVENT_DELAY_MS)
+      entry.hasStartEvent = true;
+    else if (entry === this.entries.at(-1)) this.begin(at).hasStartEvent = true;
+  }
+
+  private takeInRun(known: RunEvidence | undefined, { action, at, exitCode: code, signal }: ContainerEvent): void {
+    if (action === "restart" && this.facts.restartSign === "state") return;
+    const entry = known ?? this.begin(0);
+    const { run } = entry;
+    if (action === "exit") {
+      const isOwn = run.to === undefined || (!entry.hasExitEvent && at - run.to <= MAX_EVENT_DELAY_MS);
+      if (isOwn || entry === this.entries.at(-1))
+        this.close(isOwn ? entry : this.begin(run.to ?? 0), at, { code, hasExitEvent: true });
+    } else if (action === "outOfMemory") entry.outOfMemoryAt = at;
+    else if (action === "kill") {
+      entry.isSignaled = true;
+      if (ENDING_SIGNALS.includes(signal)) entry.requestedAt = at;
+    } else if (action === "stop") entry.stopEventAt = at;
+    else if (action === "restart") {
+      if (entry.hasExitEvent) entry.isRestarted = true;
+      else entry.requestedAt = at;
+    } else if (run.to === undefined) setPaused(run, action === "pause", at);
+  }
+
+  /** Finds or begins the run that an inspection describes. The event of a start is never earlier than its `startedAt`. */
+  private findInspected({ phase, startedAt, finishedAt }: ContainerStatus): RunEvidence {
+    const entry = this.entries.find(({ run }) => (run.to ?? Infinity) > startedAt);
+    if (!entry) return this.begin(startedAt);
+    const { run } = entry;
+    if (run.from >= startedAt) return entry;
+    if (run.from > 0 && run.to === undefined) {
+      if (phase === "up" && finishedAt > run.from) this.close(entry, finishedAt);
+      return this.begin(startedAt);
+    }
+    run.from = startedAt;
+    return entry;
+  }
+
+  /** A running container with a count of restarts has been started by the engine, after the exit at `finishedAt`. */
+  private noteRestart(entry: RunEvidence, { restarts, finishedAt }: ContainerStatus): void {
+    if (!restarts || !finishedAt || finishedAt > entry.run.from) return;
+    const index = this.entries.indexOf(entry);
+    let before = this.entries[index - 1];
+    if (!before || (before.run.to ?? 0) < finishedAt - TOLERANCE_MS) {
+      before = this.create(0);
+      before.run.to = finishedAt;
+      this.entries = this.entries.toSpliced(index, 0, before);
+    }
+    Object.assign(before, { isRestarted: true, restarts });
   }
 
   /** A run keeps the addresses of its first list, since a later list may already show the next run. */
@@ -183,34 +193,29 @@ export class ContainerRecord {
     const { listed } = this;
     const open = this.findOpen();
     if (!open) return;
-    if (this.removedAt !== undefined) this.close(open, this.removedAt, { lacksEvents: true });
-    if (!listed || listed.state === "stopped") return;
+    if (this.removedAt !== undefined) this.close(open, this.removedAt);
+    if (!listed || !isUp(listed)) return;
     if (!open.run.networks.length) open.run.networks = listed.networks;
-    if (now - this.lastEventAt > TOLERANCE_MS) this.setPaused(open, listed.state === "paused", now);
+    if (now - this.lastEventAt <= TOLERANCE_MS) return;
+    if (listed.state === "paused") notePaused(open.run, now);
+    else dropOpenPause(open.run);
   }
 
   /** An exit is judged again after each change, since the events that explain it may follow it. */
   private update(): void {
-    const { status, removedAt = Infinity } = this;
+    const { facts, status, removedAt = Infinity } = this;
+    const takenDownAt = this.compose?.isOneOff === false ? removedAt : Infinity;
+    const hasLog = this.removedAt === undefined && status?.hasLog !== false;
     for (const [index, entry] of this.entries.entries()) {
-      const { run, requestedAt = -Infinity, outOfMemoryAt = -Infinity } = entry;
+      const { run } = entry;
       run.name = this.shortName;
       run.isRemoved = this.removedAt !== undefined;
       run.hostname = status?.hostname;
+      run.logCommand = hasLog ? formatLogCommand(this.maker, this.id) : undefined;
       if (run.to === undefined) continue;
-      const wasRequested = run.to - requestedAt <= MAX_GRACE_MS;
-      const nextStart = this.entries[index + 1]?.run.from ?? Infinity;
-      const followsPolicy = status?.restartsAfter !== "none" && nextStart - run.to <= MAX_BACKOFF_MS;
-      run.exit = classifyExit({
-        code: entry.code,
-        wasRequested,
-        wasOutOfMemory: run.to - outOfMemoryAt <= MAX_DEATH_MS,
-        wasRestarted: entry.isRestarted ?? (this.maker === "Docker" && !wasRequested && followsPolicy),
-        hasStartedAtOnce: nextStart - run.to <= MAX_RESTART_MS,
-        wasTakenDown: this.compose?.isOneOff === false && removedAt - run.to <= MAX_REMOVAL_MS,
-        wouldShowRestart: this.maker === "Podman" || entry.lacksEvents === true,
-        status,
-      });
+      const next = this.entries[index + 1]?.run;
+      const nextStart = next ? next.from || run.to : Infinity;
+      run.exit = classifyExit(entry, run.to, { facts, status, nextStart, takenDownAt });
       run.wasStopped = run.exit.reason === "stop";
     }
   }

@@ -5,7 +5,7 @@ import { HOUR_MS } from "../../../core/time-units";
 import { type Container, isSameGroup } from "../container";
 import { readPastEvents } from "../container-events";
 import type { ContainerEngine } from "../engine";
-import type { EngineMaker } from "../engine-client";
+import type { EngineClock } from "../engine-clock";
 import { followContainers } from "../follow-containers";
 import { ContainerRecord } from "./container-record";
 
@@ -22,12 +22,18 @@ const LEASE_MS = 180_000;
 const MAX_REMOVED = 100;
 /** The most containers of one server that are known, since each costs an inspection. */
 const MAX_NEIGHBORS = 100;
+/** The list that has found the server has also read the engine's clock, unless it is older than this. */
+const MAX_CLOCK_AGE_MS = 3_000;
+
+const needsInspection = ({ needsStatus, removedAt }: ContainerRecord): boolean =>
+  needsStatus && removedAt === undefined;
 
 /** Follows the containers beside the servers that are monitored. It stores nothing: the engine has the past. */
 export class ContainerWatch {
   private readonly records = new Map<string, ContainerRecord>();
   private readonly servers = new Map<string, Container>();
-  private maker: EngineMaker = "Docker";
+  /** The engine's clock by which the records' times were converted. */
+  private engineClock?: EngineClock;
   private following?: { readonly lifetime: AbortController; readonly ready: Promise<void> };
   private inspecting = Promise.resolve();
   private cancelLease = () => {};
@@ -37,14 +43,15 @@ export class ContainerWatch {
   /** Keeps following the neighbors of a connection's server. Resolves once their present and past are known. */
   async follow(connection: string, server: Container): Promise<void> {
     if (!this.parts.engine.isEnabled) return this.stop();
-    const isNew = this.servers.get(connection)?.id !== server.id;
     this.servers.set(connection, server);
     this.cancelLease();
     this.cancelLease = this.parts.clock.after(LEASE_MS, () => this.stop());
+    // Any list may have found that the engine's clock was set.
+    if (this.engineClock && this.engineClock !== this.parts.engine.clock) this.unfollow();
     this.following ??= this.start();
     const { lifetime, ready } = this.following;
     await ready;
-    if (isNew) this.inspect(lifetime.signal);
+    if (this.listNeighbors(server).some(needsInspection)) this.inspect(lifetime.signal);
     await this.inspecting;
   }
 
@@ -65,6 +72,10 @@ export class ContainerWatch {
 
   stop(): void {
     this.cancelLease();
+    this.unfollow();
+  }
+
+  private unfollow(): void {
     this.following?.lifetime.abort();
     this.following = undefined;
   }
@@ -76,15 +87,23 @@ export class ContainerWatch {
 
   private async readAndFollow(signal: AbortSignal): Promise<void> {
     const { engine, clock } = this.parts;
+    await engine.list(signal, performance.now() - MAX_CLOCK_AGE_MS).catch(() => {});
+    // By another clock, the known events and runs would seem to be new ones.
+    if (this.engineClock !== engine.clock) this.records.clear();
+    this.engineClock = engine.clock;
+    // While nobody has listened, a container may have restarted, and the events of that may be gone.
+    for (const record of this.records.values()) record.needsStatus = true;
     // Without the past, the inspections still tell each container's last start and exit.
-    const past = await readPastEvents(engine, clock.now() - PAST_MS, signal).catch(() => undefined);
-    this.maker = past?.maker ?? (await engine.request(signal, async ({ maker }) => maker).catch(() => this.maker));
-    for (const event of past?.events ?? []) this.findRecord(event).take(event);
+    const past = await readPastEvents(engine, clock.now() - PAST_MS, signal).catch(() => []);
+    for (const event of past) this.findRecord(event).take(event);
     return new Promise((resolve) => {
       if (signal.aborted) resolve();
       signal.addEventListener("abort", () => resolve(), { once: true });
       const takeList = (containers: readonly Container[] | undefined) => {
-        if (containers) this.observe(containers, signal);
+        if (engine.clock !== this.engineClock && !signal.aborted) {
+          this.unfollow();
+          this.following = this.start();
+        } else if (containers) this.observe(containers, signal);
         resolve();
       };
       void followContainers(engine, takeList, signal, { onEvent: (event) => this.findRecord(event).take(event) });
@@ -92,7 +111,7 @@ export class ContainerWatch {
   }
 
   private findRecord({ id, name, compose }: Pick<Container, "id" | "name" | "compose">): ContainerRecord {
-    return getOrCreate(this.records, id, () => new ContainerRecord(id, name, compose, this.maker));
+    return getOrCreate(this.records, id, () => new ContainerRecord(id, name, compose, this.parts.engine.maker));
   }
 
   private observe(containers: readonly Container[], signal: AbortSignal): void {
@@ -108,9 +127,9 @@ export class ContainerWatch {
     const { engine, clock, changed } = this.parts;
     this.inspecting = this.inspecting.then(async () => {
       for (const record of new Set([...this.servers.values()].flatMap((server) => this.listNeighbors(server)))) {
-        if (!record.needsStatus || record.removedAt !== undefined || signal.aborted) continue;
+        if (!needsInspection(record) || signal.aborted) continue;
         const status = await engine.readStatus(record.id, signal).catch(() => undefined);
-        if (status) record.learn(status, clock.now());
+        if (status && !signal.aborted) record.learn(status, clock.now());
       }
       if (!signal.aborted) changed();
     });

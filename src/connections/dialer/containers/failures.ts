@@ -3,10 +3,10 @@ import { withRemedy } from "../../../core/container-remedy";
 import { Failure } from "../../../core/failure";
 import { advise, type Text, text, verbatim } from "../../../core/text";
 import { serverWords } from "../../../systems/kit/network-failure";
-import { formatUnpauseCommand } from "../../containers/command-lines";
+import { formatUnpauseCommand, formatUpCommand } from "../../containers/command-lines";
 import { type Container, findGroup } from "../../containers/container";
-import type { EngineMaker } from "../../containers/engine-client";
-import { formatStackName } from "../../containers/own-stack";
+import type { EngineMaker } from "../../containers/engine-facts";
+import { formatStackName, type StackName } from "../../containers/own-stack";
 import { identifyRelayScope } from "../../containers/relay-consent";
 import { classifyNetworkError } from "../route-failures";
 
@@ -38,6 +38,23 @@ export function portTaken(port: number, holder: Container, profile: string, serv
       : text("Stop that container, and start this project's."),
   });
 }
+
+/** @param namesake See `listNamesakes`. */
+export const projectNameTaken = ({ name, compose }: Container, stack: StackName, maker: EngineMaker): Failure =>
+  new Failure({
+    code: "refused",
+    what: { ...text("The container {0} belongs to another folder.", shown(name)), hasAlternatives: true },
+    why: text(
+      "The project {0} was created in {1}, and Compose reuses the containers of that name.",
+      shown(compose?.project ?? ""),
+      shown(compose?.folder ?? ""),
+    ),
+    fix: text(
+      "Replace them with “{0}”, which keeps their volumes. Or stop them, and give this project another {1} in its .env file.",
+      formatUpCommand(maker, stack, "--force-recreate"),
+      "COMPOSE_PROJECT_NAME",
+    ),
+  });
 
 export const adviseProjectName = (project: string): Text =>
   text("To use the project {0}, add “#{0}” to the path in the field “compose”.", shown(project));

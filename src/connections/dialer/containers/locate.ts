@@ -3,17 +3,18 @@
 import { formatHostPort, type HostPort, isLoopback } from "../../../systems/kit/fields";
 import { isInNetwork, isIpAddress } from "../../../systems/kit/own-networks";
 import { type Container, type ContainerPort, findSharedAddress, isSameGroup, isUp } from "../../containers/container";
-import type { EngineMaker } from "../../containers/engine-client";
+import { ENGINE_FACTS, type EngineMaker } from "../../containers/engine-facts";
 import {
   chooseLikelyProject,
   chooseNamedProject,
   findServiceContainer,
+  listNamesakes,
   listStackProjects,
   type StackName,
   type StackProject,
 } from "../../containers/own-stack";
 import { explainAbsence } from "./explain-absence";
-import { noSuchContainer, portTaken } from "./failures";
+import { noSuchContainer, portTaken, projectNameTaken } from "./failures";
 
 /** A port of a running container. */
 export interface ContainerTarget {
@@ -41,6 +42,7 @@ export interface PortClaim {
 export type FurtherNames = (container: Container) => Promise<readonly string[]>;
 
 const ALL_ADDRESSES = ["", "0.0.0.0", "::"];
+const ENGINE_DOMAINS = Object.values(ENGINE_FACTS).flatMap(({ domain }) => (domain ? `.${domain}` : []));
 
 export const isLocalHost = (host: string): boolean => isLoopback(host) || host === "0.0.0.0";
 
@@ -88,6 +90,7 @@ export async function locateClaimedPort(
   claims: readonly PortClaim[],
   containers: readonly Container[],
   profile: string,
+  maker: EngineMaker,
   reached?: string,
 ): Promise<ContainerTarget | undefined> {
   const holders = listHolders(containers, address);
@@ -116,6 +119,9 @@ export async function locateClaimedPort(
   const holder = ownHolder ?? holders[0];
   // A container without a project may be the user's own, started by hand.
   if (holder === ownHolder || !holder?.container.compose) return holder;
+  for (const { stack } of claims)
+    if ((await listNamesakes(stack, containers)).includes(holder.container))
+      throw projectNameTaken(holder.container, stack, maker);
   const shared = stacks.find(({ projects }) => projects.some((one) => one.containers.includes(holder.container)));
   const service = running.length ? undefined : claims[0]?.service;
   throw portTaken(address.port, holder.container, profile, service, shared?.stack.file);
@@ -201,7 +207,7 @@ const listOwnNames = ({ name, id }: Container): readonly string[] => [name, id.s
 
 function hasName({ networks }: Container, names: readonly string[], host: string): boolean {
   // The engines' DNS also has each name with the domain of a network, which a reverse lookup gives.
-  const domains = ["", ".dns.podman", ...networks.map(({ name }) => `.${name}`)];
+  const domains = ["", ...ENGINE_DOMAINS, ...networks.map(({ name }) => `.${name}`)];
   return names.some((name) => domains.some((domain) => `${name}${domain}`.toLowerCase() === host.toLowerCase()));
 }
 

@@ -69,13 +69,21 @@ export class ClaimedPortLocator implements Locator {
 
   async locate(address: HostPort, signal: AbortSignal, since?: number): Promise<Location> {
     const { connection, host } = this;
-    const all = (await (await host.loadContainers()).engine.list(signal, since)) ?? [];
+    const { engine } = await host.loadContainers();
+    const all = (await engine.list(signal, since)) ?? [];
     // Reading the project's files takes time, and only another project could make it matter.
     if (!all.some(({ compose }) => compose)) return { all };
     const stack = findStack(connection, host);
     const claims = stack ? [{ stack, isNamed: true }] : ((await host.listClaims?.(connection, address.port)) ?? []);
     if (!claims.length) return { all };
-    const target = await locateClaimedPort(address, claims, all, connection.profile.name, this.reachedProject);
+    const target = await locateClaimedPort(
+      address,
+      claims,
+      all,
+      connection.profile.name,
+      engine.maker,
+      this.reachedProject,
+    );
     return { all, target, isVacant: !target };
   }
 

@@ -3,7 +3,7 @@ import type { LagKind, Position } from "../../../core/contract/lag";
 import type { ContainerRun } from "../../../core/contract/programs";
 import { count, joinSentences, type Text, text } from "../../../core/text";
 import { MINUTE_MS, SECOND_MS } from "../../../core/time-units";
-import { describeExit, hasCrashed } from "../../programs/container-words";
+import { describeExit, hasCrashed, isLeftStopped } from "../../programs/container-words";
 import { listAssigned } from "../activity/activity-log";
 import { LIMITS } from "../facts";
 import type { JudgedGroup, JudgedPartition } from "../judged";
@@ -35,8 +35,9 @@ export function findCrashLoop(parts: GroupRuns): ContainerNote | undefined {
   const now = group.facts.takenAt;
   for (const own of Map.groupBy(runs, ({ service }) => service.key).values()) {
     const crashes = own.filter((run) => isCounted(run, parts)).sort((one, other) => endOf(one) - endOf(other));
-    const [before, last] = crashes.slice(-2);
-    if (!before || !last || endOf(last) - endOf(before) > LIMITS.judged) continue;
+    const last = crashes.at(-1);
+    const before = last && findCrashBefore(last, crashes.at(-2));
+    if (!before || !last) continue;
     const held = listHeld(parts, before, last);
     const isDown = own.every(({ to }) => to !== undefined);
     const round = endOf(last) - endOf(before);
@@ -58,10 +59,16 @@ export function findCrashLoop(parts: GroupRuns): ContainerNote | undefined {
   return undefined;
 }
 
+/** If the engine has forgotten the crash before the last one, its count of restarts may still show a loop. */
+function findCrashBefore(last: ContainerRun, known: ContainerRun | undefined): ContainerRun | undefined {
+  if (known && endOf(last) - endOf(known) <= LIMITS.judged) return known;
+  return last.exit?.isInLoop ? last : undefined;
+}
+
 /** A stop or a new container is the user's answer to the crashes before it. */
 function isCounted(run: ContainerRun, { group, stays, runs, serverRuns }: GroupRuns): boolean {
   if (!hasCrashed(run) || run.isRemoved) return false;
-  if (runs.some(({ id, from, wasStopped }) => id === run.id && from > run.from && wasStopped)) return false;
+  if (runs.some((other) => other.id === run.id && endOf(other) >= endOf(run) && isLeftStopped(other))) return false;
   const { kind } = group.sample;
   const server = serverRuns.find(({ from, to = Infinity }) => from <= endOf(run) && endOf(run) <= to);
   if (!server) return serverRuns.every(({ from }) => from === 0);
@@ -122,12 +129,15 @@ const describeLoop = ({ service }: ContainerRun, position: Position | undefined)
       )
     : text("{0} keeps exiting.", service.name);
 
-export const addLogCommand = (advice: Text, { isRemoved, logCommand }: ContainerRun): Text =>
-  isRemoved ? advice : joinSentences(advice, text("Its log: {0}", logCommand));
+export const addLogCommand = (advice: Text, { logCommand }: ContainerRun): Text =>
+  logCommand ? joinSentences(advice, text("Its log: {0}", logCommand)) : advice;
 
 export function chooseAdvice({ exit }: ContainerRun, position?: Position): Text {
-  if (exit?.reason === "memory" || exit?.reason === "likelyMemory")
+  if (exit?.reason === "memory" || exit?.reason === "childMemory" || exit?.reason === "likelyMemory")
     return text("Raise its memory limit, or let it hold less at once.");
+  if (exit?.reason === "stopOrKill") return text("The engine does not tell which. If you stopped it, start it again.");
+  if (exit?.reason === "stopOrMemory")
+    return text("The engine does not tell which. If nobody stopped it, it may have reached its memory limit.");
   if (exit?.reason === "finished") return text("Its program has ended. Check that it keeps waiting for more work.");
   return position
     ? text("It may fail on this record or a later one. Look for the error in its log.")

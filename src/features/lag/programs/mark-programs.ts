@@ -10,6 +10,7 @@ import {
   type PauseNote,
   type Period,
   type ProgramFacts,
+  TOLERANCE_MS,
 } from "../../../core/contract/programs";
 import { listSuspects } from "../../programs/list-suspects";
 import { selectContained } from "../../programs/match-containers";
@@ -69,10 +70,14 @@ function assessPauses(
       members: new Map(stays.flatMap(({ id, leftAt, program }) => (program && !leftAt ? [[id, program]] : []))),
       hasOwnLeave: isOwnLeave(findLastLeave(stays)),
       explains: ({ kind, from, to = group.facts.takenAt, position }) =>
-        ABSENCES.includes(kind) && excuseWait(stays, { from, to, partition: position }) !== undefined,
+        ABSENCES.includes(kind) && isCertain(excuseWait(stays, { from, to, partition: position }), to),
     },
   };
 }
+
+/** A pause whose start is unknown may have begun after an event that was over when the pause was first seen. */
+const isCertain = (excuse: Excuse | undefined, until: number): boolean =>
+  excuse !== undefined && (excuse.kind !== "pause" || (excuse.pause.seenAt ?? 0) <= until + TOLERANCE_MS);
 
 /** No timeout of a client is meant to outlast a paused container, so there is no advice. */
 function notePause(group: JudgedGroup, excuse: Extract<Excuse, { kind: "pause" }>): PauseNote {

@@ -1,11 +1,16 @@
-// Podman's sequences are those of Podman 4.3. Docker's follow its documentation of `docker events`.
+// The sequences are those of Docker 28.5 and Podman 4.3. Docker may send `stop` before or after the exit.
 import assert from "node:assert/strict";
 import type { ComposeService, Container, ContainerStatus } from "../../../../src/connections/containers/container";
 import type { ContainerAction } from "../../../../src/connections/containers/container-events";
-import type { EngineMaker } from "../../../../src/connections/containers/engine-client";
+import type { EngineMaker } from "../../../../src/connections/containers/engine-facts";
 import { ContainerRecord } from "../../../../src/connections/containers/runs/container-record";
 import { inEnglish } from "../../../../src/core/text";
-import { describeExit } from "../../../../src/features/programs/container-words";
+import {
+  describeContainerPause,
+  describeExit,
+  hasCrashed,
+  listContainerEvents,
+} from "../../../../src/features/programs/container-words";
 
 const ID = "a".repeat(64);
 const START = Date.UTC(2026, 10, 24, 12);
@@ -20,7 +25,7 @@ const COMPOSE: ComposeService = {
 const at = (seconds: number) => START + seconds * 1_000;
 
 const STATUS: ContainerStatus = {
-  isUp: true,
+  phase: "up",
   startedAt: 0,
   finishedAt: 0,
   exitCode: 0,
@@ -28,7 +33,9 @@ const STATUS: ContainerStatus = {
   hasMemoryLimit: false,
   restarts: 0,
   restartsAfter: "none",
+  maxRestarts: 0,
   hostname: "",
+  hasLog: true,
   hasTerminal: false,
 };
 
@@ -60,7 +67,17 @@ describe("the runs of a container", () => {
   const CASES: readonly (readonly [EngineMaker, string, string, Partial<ContainerStatus>, string])[] = [
     ["Docker", "a crash", "60 exit 1, 60.1 start", ALWAYS, "exited with code 1, and was restarted"],
     ["Docker", "a crash and the user's start", "60 exit 1, 70 start", {}, "exited with code 1"],
-    ["Docker", "a stop", "60 kill 15, 70 kill 9, 70.1 exit 137, 70.2 stop", ALWAYS, "was stopped"],
+    ["Docker", "a stop", "60 kill 15, 70 kill 9, 70.1 stop, 70.2 exit 137", ALWAYS, "was stopped"],
+    ["Docker", "a stop by another signal", "60 kill 28, 61 exit 0, 61.1 stop", ALWAYS, "was stopped"],
+    ["Docker", "a stop during the wait", "60 exit 4, 61 stop", ALWAYS, "exited with code 4, and was then stopped"],
+    ["Docker", "the program's own 143", "60 exit 143", {}, "exited with code 143"],
+    [
+      "Docker",
+      "a crash soon after a child had no memory",
+      "58 outOfMemory, 60 exit 5",
+      {},
+      "exited with code 5 after one of its processes was killed for lack of memory",
+    ],
     [
       "Docker",
       "a restart",
@@ -77,7 +94,14 @@ describe("the runs of a container", () => {
     ["Podman", "a stop without its event", "60 exit 137, 65 start", ALWAYS, "was stopped"],
     ["Podman", "scaling down", "60 exit 137, 60.4 remove", {}, "was stopped"],
     ["Podman", "a crash before its removal", "60 exit 1, 60.4 remove", {}, "exited with code 1"],
-    ["Podman", "no memory", "60 exit 137", { hasMemoryLimit: true }, "was killed, probably for lack of memory"],
+    ["Podman", "a stop or no memory", "60 exit 137", { hasMemoryLimit: true }, "was stopped or killed"],
+    [
+      "Podman",
+      "no memory",
+      "60 exit 137, 60.1 restart, 60.2 start",
+      { ...ALWAYS, hasMemoryLimit: true },
+      "was killed, probably for lack of memory, and was restarted",
+    ],
     ["Podman", "an end", "60 exit 0", {}, "exited with code 0"],
   ];
   for (const [maker, title, events, status, expected] of CASES)
@@ -111,15 +135,79 @@ describe("the runs of a container", () => {
     );
   });
 
-  it("come from an inspection if the engine has forgotten the events", () => {
-    const [restarted, down] = [create(), create()];
-    restarted.learn({ ...STATUS, ...ALWAYS, restarts: 4, finishedAt: at(60), startedAt: at(61) }, at(99));
-    assert.deepEqual([listExits(restarted), restarted.runs[1]?.from], [["worker-1 exited, and was restarted"], at(61)]);
-    down.learn(
-      { ...STATUS, isUp: false, startedAt: at(0), finishedAt: at(60), exitCode: 137, wasOutOfMemory: true },
-      at(99),
+  const FAILURE = { restartsAfter: "failure" } as const;
+  const WAITING = { ...ALWAYS, phase: "restarting", startedAt: at(59) } as const;
+  const INSPECTED: readonly (readonly [string, Partial<ContainerStatus>, string, isCrash: boolean])[] = [
+    ["a stop with a memory limit", { hasMemoryLimit: true }, "was stopped or killed", false],
+    ["a stop that a policy proves", { ...FAILURE, exitCode: 1 }, "was stopped", false],
+    ["the last of two tries", { ...FAILURE, maxRestarts: 2, restarts: 2, exitCode: 1 }, "exited with code 1", true],
+    ["a restart that has failed", { ...ALWAYS, phase: "failed", restarts: 1, exitCode: 1 }, "exited with code 1", true],
+    ["no memory", { wasOutOfMemory: true }, "was killed, probably for lack of memory", true],
+    ["a crash after a child had no memory", { wasOutOfMemory: true, exitCode: 5 }, "exited with code 5", true],
+    [
+      "a first end",
+      { ...WAITING, restarts: 1, exitCode: 0 },
+      "exited with code 0, and is waiting to be restarted",
+      false,
+    ],
+    ["a loop", { ...WAITING, restarts: 10, exitCode: 0 }, "exited with code 0, and is waiting to be restarted", true],
+    [
+      "a stopped loop",
+      { ...WAITING, phase: "down", restarts: 10, exitCode: 4 },
+      "exited with code 4, and was then stopped",
+      true,
+    ],
+    ["a restart", { ...ALWAYS, phase: "up", restarts: 4, startedAt: at(60.3) }, "exited, and was restarted", false],
+    [
+      "a loop between two waits",
+      { ...ALWAYS, phase: "up", restarts: 9, startedAt: at(86) },
+      "exited, and was restarted",
+      true,
+    ],
+  ];
+  for (const [title, status, expected, isCrash] of INSPECTED)
+    it(`tell ${title} from an inspection, if Docker has forgotten the events`, () => {
+      const record = create();
+      record.learn(
+        { ...STATUS, phase: "down", startedAt: at(0), finishedAt: at(60), exitCode: 137, ...status },
+        at(99),
+      );
+      assert.deepEqual([listExits(record), record.runs.some(hasCrashed)], [[`worker-1 ${expected}`], isCrash]);
+    });
+
+  it("keep a crash, and add the stop of its wait at its own time", () => {
+    const { runs } = take(create(), "0 start, 1 exit 4, 30 stop");
+    assert.deepEqual(
+      listContainerEvents(runs, { from: 0, to: Infinity }).map((event) => [event.at, inEnglish(event.text)]),
+      [
+        [at(1), "worker-1 exited with code 4"],
+        [at(30), "worker-1 was stopped"],
+      ],
     );
-    assert.deepEqual(listExits(down), ["worker-1 was killed for lack of memory"]);
+  });
+
+  it("do so too if only the event of the stop is left", () => {
+    const record = take(create(), "30 stop");
+    const status = { phase: "down", restarts: 9, startedAt: at(0), finishedAt: at(1), exitCode: 4 } as const;
+    record.learn({ ...STATUS, ...ALWAYS, ...status }, at(40));
+    assert.deepEqual(listExits(record), ["worker-1 exited with code 4, and was then stopped"]);
+  });
+
+  it("are the same if an inspection is ahead of the events", () => {
+    const record = take(create(), "0.2 start");
+    record.learn({ ...STATUS, ...ALWAYS, restarts: 1, finishedAt: at(60), startedAt: at(60.3) }, at(61));
+    take(record, "60.1 exit 1, 60.5 start");
+    assert.deepEqual(
+      [listExits(record), record.runs.map(({ to }) => to)],
+      [["worker-1 exited with code 1, and was restarted"], [at(60.1), undefined]],
+    );
+  });
+
+  it("name no command for a log that is not kept", () => {
+    const record = take(create("Podman"), "0 start");
+    assert.equal(record.runs[0]?.logCommand, "podman logs --tail 50 aaaaaaaaaaaa");
+    record.learn({ ...STATUS, startedAt: at(0), hasLog: false }, at(1));
+    assert.equal(record.runs[0]?.logCommand, undefined);
   });
 
   it("each keep the address that they had", () => {
@@ -144,10 +232,12 @@ describe("the runs of a container", () => {
   it("have their pauses, also one whose event is lost", () => {
     const record = take(create(), "0 start, 10 pause, 20 unpause");
     record.observe(listed("10.0.0.5", "paused"), at(40));
+    const [run = assert.fail()] = record.runs;
+    assert.equal(inEnglish(describeContainerPause(run, run.pauses[1] ?? assert.fail(), at(41))), "worker-1 is paused.");
     take(record, "50 exit 137");
     assert.deepEqual(record.runs[0]?.pauses, [
       { from: at(10), to: at(20) },
-      { from: at(40), to: at(50) },
+      { from: at(20), seenAt: at(40), to: at(50) },
     ]);
   });
 });

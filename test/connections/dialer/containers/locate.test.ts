@@ -83,6 +83,7 @@ describe("locating an address", () => {
           [{ stack: getStack(), ...claim }],
           toContainers(...specs),
           "parcels",
+          "Docker",
         ),
       );
 
@@ -99,7 +100,7 @@ describe("locating an address", () => {
       write("clone/parcels/compose.yaml");
       assert.match(
         (await locate([composeService(at("clone/parcels"), "redis", { ports })])) ?? "",
-        /^Port 6379 now belongs/,
+        /^The container parcels-redis-1 belongs to another folder/,
       );
     });
 
@@ -135,6 +136,7 @@ describe("locating an address", () => {
         claims,
         toContainers(ci),
         "parcels",
+        "Docker",
         "parcels",
       );
       assert.equal(await describeResult(later), taken);
@@ -177,6 +179,22 @@ describe("locating an address", () => {
         (target) => assert.fail(target && formatTarget(target)),
         (error: Error) => error.message.replace(/^No container of \S+ is running under the name \w+\. /, ""),
       );
+
+    it("names the folder of a clone whose container Compose would start, unless that folder is gone", async () => {
+      const clone = composeService(at("clone/parcels"), "redis", { state: "exited" });
+      assert.equal(await explain("redis", [clone]), "Start it with “docker compose up”.");
+      write("clone/parcels/compose.yaml");
+      for (const all of [[clone], [clone, mine("web")]])
+        assert.match(await explain("redis", all), /created in \S+clone.*“docker compose up --force-recreate”/);
+    });
+
+    it("leads to the log of a server that keeps exiting, which another start would not help", async () => {
+      const redis = mine("redis", { state: "restarting" });
+      assert.match(
+        await explain("redis", [redis]),
+        /is waiting to be restarted\. .*docker logs --tail 50 [\da-f]{12}$/,
+      );
+    });
 
     it("keeps the projects of two files in one folder apart, however the second is named", async () => {
       for (const content of ["name: tests\nservices: {}", "services: {}"]) {

@@ -6,6 +6,7 @@ import type { HolderExit } from "../../../../features/locks/programs/lock-exits"
 import {
   findOpenPause,
   hasCrashed,
+  isLeftStopped,
   listContainerEvents,
   listLatestRuns,
 } from "../../../../features/programs/container-words";
@@ -95,7 +96,8 @@ function writeRow(run: ContainerRun, role: Text | undefined, write: TableWriter)
 }
 
 function nameState(run: ContainerRun): StateWord {
-  if (run.wasStopped) return { word: text("Stopped"), tone: "muted" };
+  if (isLeftStopped(run)) return { word: text("Stopped"), tone: "muted" };
+  if (run.exit?.sequel === "restarting") return { word: text("Restarting"), tone: hasCrashed(run) ? "error" : "muted" };
   if (run.to !== undefined) return { word: text("Exited"), tone: hasCrashed(run) ? "error" : "muted" };
   return findOpenPause(run) ? { word: text("Paused"), tone: "muted" } : { word: text("Running"), tone: "ok" };
 }
