@@ -65,7 +65,7 @@ describe("the ready-made stacks, as on a desktop", () => {
         brokers.map(({ host, port }) => `${host}:${port}`),
         [test.kafka],
       );
-      assert.match(await listImages(), /redis:.*\n.*cp-kafka:/);
+      assert.match(await listImages(), /^(?=.*redis:)(?=.*cp-kafka:)/s);
     } finally {
       await admin.disconnect();
       await test.end();

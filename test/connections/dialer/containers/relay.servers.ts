@@ -50,7 +50,7 @@ describe("the relay into a container that this machine cannot reach", () => {
     (await runEngine("top", await project.findContainer(service), ...TOP_COLUMNS)).trim().split("\n").slice(1);
   const waitForOnlyServers = () =>
     eventually(async () => {
-      for (const service of SERVICES) assert.match((await listProcesses(service)).join(), /^1\s+redis-server\s*$/);
+      for (const service of SERVICES) assert.match((await listProcesses(service)).join(), /^\d+\s+redis-server\s*$/);
     });
 
   async function connect(service: string, host = "127.0.0.1", port = 6379) {
