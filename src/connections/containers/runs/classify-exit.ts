@@ -67,14 +67,17 @@ const mayLackRequest = ({ facts, hasExitEvent }: Exit): boolean => !facts.report
 const isShort = ({ run, to }: Exit): boolean => run.from > 0 && to - run.from < BACKOFF.shortRunMs;
 
 /** Whether a container is down although its policy asks for a restart. Only a stop has that effect. */
-const isHeldDown = (exit: Exit): boolean => exit.inspected?.phase === "down" && isRestartDue(exit) === true;
+const isHeldDown = (exit: Exit): boolean =>
+  exit.inspected?.phase === "down" && !exit.isUnsettled && !exit.isRestarted && isRestartDue(exit) === true;
 
 function isSilentStop(exit: Exit): boolean {
   const { code, facts, inspected, isRestarted, takenDownAt, to } = exit;
   if (!mayLackRequest(exit) || isRestarted || code === undefined || inspected?.phase === "restarting") return false;
   const isLikeStop = code === 0 || code === KILLED || TERMINATED.includes(code);
   if (isLikeStop && takenDownAt - to <= MAX_REMOVAL_MS) return true;
-  if (facts.restartSign === "event") return isRestartDue(exit) === true && inspected?.phase !== "failed";
+  // Podman's event of a restart follows that of the exit at once, while its state is "exited" until the start.
+  if (facts.restartSign === "event")
+    return isHeldDown(exit) || (isLikeStop && exit.hasExitEvent === true && isRestartDue(exit) === true);
   // After a short run, the stop may have come during the wait, and the exit was then the program's own.
   return isHeldDown(exit) && !(inspected?.restarts && isShort(exit));
 }

@@ -87,9 +87,11 @@ export class ContainerRecord {
       if (entry.run.to === undefined) this.close(entry, status.finishedAt, { code: status.exitCode });
       entry.inspected = status;
       entry.restarts = status.restarts;
+      entry.isUnsettled = this.facts.restartSign === "event" && now - status.finishedAt < MAX_EVENT_DELAY_MS;
     }
     // `docker kill` ends a wait without any event.
-    this.needsStatus = status.phase === "restarting" || (status.phase === "up") !== (this.findOpen() !== undefined);
+    const mayChange = status.phase === "restarting" || (status.phase === "down" && entry?.isUnsettled === true);
+    this.needsStatus = mayChange || (status.phase === "up") !== (this.findOpen() !== undefined);
     this.applyList(now);
     this.update();
   }

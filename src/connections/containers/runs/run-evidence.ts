@@ -22,4 +22,6 @@ export interface RunEvidence {
   restarts?: number;
   /** The latest inspection between its exit and the next start. */
   inspected?: ContainerStatus;
+  /** True if that inspection came so soon after the exit that a restart may have been under way. */
+  isUnsettled?: boolean;
 }

@@ -193,6 +193,20 @@ describe("the runs of a container", () => {
     assert.deepEqual(listExits(record), ["worker-1 exited with code 4, and was then stopped"]);
   });
 
+  it("do not take the moment before Podman's restart for a stop", () => {
+    for (const exitCode of [0, 3, 137]) {
+      const record = take(create("Podman"), "0 start");
+      const status = { ...STATUS, ...ALWAYS, phase: "down", startedAt: at(0), finishedAt: at(60), exitCode } as const;
+      record.learn(status, at(60.1));
+      assert.deepEqual(
+        [record.runs[0]?.wasStopped, record.runs[0]?.exit?.sequel, record.needsStatus],
+        [false, undefined, true],
+      );
+      record.learn(status, at(75));
+      assert.deepEqual([listExits(record), record.needsStatus], [["worker-1 was stopped"], false]);
+    }
+  });
+
   it("are the same if an inspection is ahead of the events", () => {
     const record = take(create(), "0.2 start");
     record.learn({ ...STATUS, ...ALWAYS, restarts: 1, finishedAt: at(60), startedAt: at(60.3) }, at(61));
