@@ -79,7 +79,7 @@ export class ImageRoot {
     const script = "import sys, sysconfig; print(sys.executable); print(sysconfig.get_path('stdlib'))";
     const [executable = "", library = ""] = execFileSync(command, ["-c", script], { encoding: "utf8" }).split("\n");
     const interpreter = realpathSync(executable);
-    const files = [interpreter, ...listFiles(library, UNUSED_PYTHON_FILES)];
+    const files = [interpreter, ...listFiles(realpathSync(library), UNUSED_PYTHON_FILES)];
     for (const file of files) this.copy(file, file);
     for (const name of ["python", "python3"]) this.link(`/usr/bin/${name}`, interpreter);
     this.addLibrariesOf(files.filter((file) => file === interpreter || file.endsWith(".so")));
