@@ -16,6 +16,8 @@ export type Contained = Program & { readonly container: ContainerRun };
 
 /** A sample may first show a client this long after its container has exited. */
 const MAX_SIGHTING_DELAY_MS = 10_000;
+/** A broker's times are corrected only if its clock is more than five seconds off, and the engine's within one. */
+const MAX_CLOCK_ERROR_MS = 6_000;
 /** The time that the rebalance after the end of a session may take. */
 const MAX_REBALANCE_MS = 30_000;
 /** A shorter host name, such as `app`, may be part of a client's name by chance. Docker's default has 12 characters. */
@@ -33,7 +35,7 @@ const hasAddress = ({ networks }: ContainerRun, host: string): boolean =>
 export function matchHost(host: string, at: number, programs: readonly Program[]): Contained | undefined {
   const owners = selectContained(programs).filter(({ container }) => hasAddress(container, normalizeHost(host)));
   const isNear = ({ container: { from, to = Infinity } }: Contained) =>
-    from - TOLERANCE_MS <= at && at <= to + MAX_SIGHTING_DELAY_MS;
+    from - MAX_CLOCK_ERROR_MS <= at && at <= to + MAX_SIGHTING_DELAY_MS;
   return owners.findLast(({ container }) => isUpAt(container, at)) ?? owners.findLast(isNear);
 }
 

@@ -104,16 +104,16 @@ describe("workers in containers, each beside a healthy twin", () => {
 
   after(() => project?.down());
 
-  it("names a group's members if the engine's clock is a minute behind or ahead", async () => {
+  it("names a group's members if the engine's clock is behind or ahead", async () => {
     service = "clocks";
     await produce(project, service, "0=print", "1=print");
     await project.up(service);
     await waitUntilSettled();
-    for (const ms of [60_000, -60_000])
+    for (const ms of [60_000, 4_000, -60_000])
       await withEngineBehind(ms, async () => {
         const other = await openProjectWindow(project);
-        const { details } = await read(other).finally(other.close);
-        assert.match(details, /^clocks-1 \| Running.*has clocks\/\d.*^clocks-2 \| Running.*has clocks\/\d/ms);
+        const names = /^clocks-1 \| Running.*has clocks\/\d.*^clocks-2 \| Running.*has clocks\/\d/ms;
+        await eventually(async () => assert.match((await read(other)).details, names)).finally(other.close);
       });
   });
 
