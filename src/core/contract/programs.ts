@@ -109,6 +109,8 @@ export interface ContainerExit {
   readonly sequel?: "restarted" | "restarting" | "stopped";
   /** The time of that stop, if it is known. */
   readonly stoppedAt?: number;
+  /** True if nothing rules out a stop, at which a program may exit with any code. */
+  readonly mayBeStop?: boolean;
   /** True if the engine has restarted it several times, and this run has ended soon after its start. */
   readonly isInLoop?: boolean;
 }

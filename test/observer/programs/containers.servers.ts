@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { removeContainers, runEngine } from "../../../dev/containers/clients";
+import { getEngineName } from "../../../dev/containers/namespace";
 import { english } from "../../../src/core/text";
 import { TableWriter } from "../../../src/vscode/panels/frame/table-writer";
 import { lockDetails } from "../../../src/vscode/panels/pages/locks/lock-details";
@@ -146,7 +147,10 @@ describe("workers in containers, each beside a healthy twin", () => {
       await produce(project, service, "0=print", "1=print", "1=crash");
       await project.up(service);
       await runEngine("wait", `parcels-${service}-1`, `parcels-${service}-2`);
-      const page = await waitForPage(/^\w+ keeps exiting/);
+      // Podman reports no stops, so both exits could be the program's answer to one.
+      const page = await waitForPage(
+        getEngineName() === "docker" ? /^\w+ keeps exiting/ : /^\w+-\d exited with code 1\./,
+      );
       for (const number of [1, 2])
         assert.match(page.details, new RegExp(`^${service}-${number} exited with code 1 \\|`, "m"));
       assert.match(await page.readLog(), /Error: the label has no address/);

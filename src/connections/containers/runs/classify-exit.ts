@@ -43,7 +43,8 @@ export function classifyExit(evidence: RunEvidence, to: number, context: ExitCon
   if (to - requestedAt <= MAX_GRACE_MS || isCausedByStop(exit) || isSilentStop(exit))
     return { reason: "stop", code, sequel: nextStart - to <= MAX_RESTART_MS ? "restarted" : undefined };
   const sequel = findSequel(exit);
-  return { reason: findReason(exit, sequel), code, sequel, stoppedAt, isInLoop: isInLoop(exit, sequel) };
+  const mayBeStop = mayLackRequest(exit) && sequel !== "restarted" && sequel !== "restarting";
+  return { reason: findReason(exit, mayBeStop), code, sequel, stoppedAt, mayBeStop, isInLoop: isInLoop(exit, sequel) };
 }
 
 /** Docker sends `stop` shortly before or after the exit that it causes. It also sends it alone, for a wait that it ends. */
@@ -90,13 +91,12 @@ function findSequel(exit: Exit): ContainerExit["sequel"] {
   return isRestarted || (facts.restartSign === "state" && followsPolicy) ? "restarted" : undefined;
 }
 
-function findReason(exit: Exit, sequel: ContainerExit["sequel"]): ContainerExit["reason"] {
+function findReason(exit: Exit, mayBeStop: boolean): ContainerExit["reason"] {
   const { code, facts, inspected, outOfMemoryAt, status, to } = exit;
   if (code === undefined) return "unknown";
   if (code === 0) return "finished";
   const sinceLack = to - (outOfMemoryAt ?? -Infinity);
   if (sinceLack <= MAX_DEATH_MS) return code === KILLED && sinceLack <= TOLERANCE_MS ? "memory" : "childMemory";
-  const mayBeStop = mayLackRequest(exit) && sequel !== "restarted" && sequel !== "restarting";
   if (code !== KILLED) return mayBeStop && TERMINATED.includes(code) ? "stopOrKill" : "crash";
   // The flag has no time, so it may be that of a child long before.
   if (outOfMemoryAt === undefined && inspected?.wasOutOfMemory) return "likelyMemory";

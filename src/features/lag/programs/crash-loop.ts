@@ -67,7 +67,7 @@ function findCrashBefore(last: ContainerRun, known: ContainerRun | undefined): C
 
 /** A stop or a new container is the user's answer to the crashes before it. */
 function isCounted(run: ContainerRun, { group, stays, runs, serverRuns }: GroupRuns): boolean {
-  if (!hasCrashed(run) || run.isRemoved) return false;
+  if (!hasCrashed(run) || run.isRemoved || run.exit?.mayBeStop) return false;
   if (runs.some((other) => other.id === run.id && endOf(other) >= endOf(run) && isLeftStopped(other))) return false;
   const { kind } = group.sample;
   const server = serverRuns.find(({ from, to = Infinity }) => from <= endOf(run) && endOf(run) <= to);
