@@ -6,9 +6,13 @@ import type { GroupLog } from "./group-log";
 /** A smaller difference between two clocks cannot be told from the delay of a write or a response. */
 const MIN_SKEW_MS = 5_000;
 
-/** Milliseconds by which the clock of the KRaft leader is ahead of ours; 0 if that is small or unknown. */
-export async function fetchControllerSkew(cluster: Cluster): Promise<number> {
-  const operations = await clusterOperations(cluster);
+/**
+ * Milliseconds by which the clock of the KRaft leader is ahead of ours; 0 if that is small or unknown.
+ * @param connected The same cluster with an open connection, without which its versions are unknown.
+ */
+export async function fetchControllerSkew(cluster: Cluster, connected: Cluster): Promise<number> {
+  if (!connected.versions("DescribeQuorum")) return 0;
+  const operations = await clusterOperations(connected);
   if (typeof operations !== "number" || !(operations & DESCRIBE)) return 0;
   const sentAt = Date.now();
   const topics = [{ topicName: "__cluster_metadata", partitions: [{ partitionIndex: 0 }] }];

@@ -85,7 +85,7 @@ export class KafkaPastReader {
     const cluster = shared.separate();
     const ms = cluster.timeout * SILENCE.clock;
     const skew = await withDeadline(text("The operation"), ms, cluster.signal, (inner) =>
-      fetchControllerSkew(cluster.with(inner)),
+      fetchControllerSkew(cluster.with(inner), shared.with(inner)),
     )
       .catch(orFailure(cluster.signal))
       .finally(() => cluster.close());
