@@ -41,11 +41,11 @@ export class Channel {
 
   /**
    * @param origin Such as `https://spark.example.com:443`. Each socket has its TLS already.
-   * @param dial Opens a further socket, after a gateway has retired the last one.
+   * @param reconnect Asks the session for a further socket, after a gateway has retired the last one.
    */
   constructor(
     socket: Socket,
-    private readonly dial: (signal: AbortSignal) => Promise<Socket>,
+    private readonly reconnect: (signal: AbortSignal) => Promise<Socket>,
     private readonly origin: string,
     private readonly headers: Readonly<Record<string, string>>,
     private readonly sent: SentLog | undefined,
@@ -107,7 +107,7 @@ export class Channel {
   }
 
   private async redial(signal: AbortSignal): Promise<void> {
-    this.link = this.attach(await this.dial(signal));
+    this.link = this.attach(await this.reconnect(signal));
     if (this.isClosed) this.close();
   }
 
