@@ -88,6 +88,7 @@ const ORDERS: Record<string, FolderOrder> = {
   "vscode/panels/frame": {
     levels: [
       [
+        "compared-pages.ts",
         "failure-link.ts",
         "field-columns.ts",
         "kind.ts",
@@ -137,6 +138,8 @@ const ORDERS: Record<string, FolderOrder> = {
       ["masking"],
       ["search"],
       ["changes", "count", "names"],
+      ["fields"],
+      ["compare"],
       ["operations", "runs"],
       ["create-api.ts", "edits", "plain-host.ts"],
       ["exports"],

@@ -36,7 +36,7 @@ const MAX_LEADING_GROUPS = 20;
 const MAX_CHANGE_LENGTH = 2_000;
 /** The points of all curves of `lag`, which fill about half of an answer. */
 const MAX_POINTS = 120;
-/** The groups of a count that the pages of its answer lead to. */
+/** The groups of a count, or the differences, that the pages of its answer lead to. */
 const MAX_GROUPS = 10_000;
 /** How long `list` continues a scan for names before it answers with those that it has. */
 const MAX_SCAN_MS = 5_000;
@@ -62,7 +62,15 @@ export const REPORTS: Readonly<Record<ToolName, (call: ToolCall) => Promise<Repo
     return buildReport({ listed: groups.length, ...result }, toLines("group", groups));
   },
   async fields({ run, options }) {
-    const { fields, estimated, oddities, ...result } = await run("fields", options);
+    const { fields, estimated, oddities, code, ...result } = await run("fields", options);
+    if (code !== undefined)
+      return buildReport(
+        result,
+        code
+          .trimEnd()
+          .split("\n")
+          .map((line) => dataLine("code", line)),
+      );
     const lines = fields.map(({ top, min, max, ...field }) =>
       // Stored values stay as they are, and those that occur once say nothing.
       dataLine("field", {
@@ -150,6 +158,10 @@ export const REPORTS: Readonly<Record<ToolName, (call: ToolCall) => Promise<Repo
     return { ...report, advice: "Run the program, then call changes with this id." };
   },
   changes,
+  async compare({ run, options }) {
+    const { differences, ...result } = await run("compare", { ...options, limit: MAX_GROUPS });
+    return buildReport(result, toLines("difference", differences));
+  },
 };
 
 const toLines = (label: string, items: readonly unknown[]): readonly string[] =>

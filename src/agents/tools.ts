@@ -33,8 +33,8 @@ const DESCRIPTIONS: Readonly<Record<ToolName, string>> = {
     "entries: the items are the entries of a Redis stream or collection, or a file's rows. values: add whole items. " +
     "allowTrace: also read values where that resets their idle time.",
   count:
-    'Counts the matches of search, grouped by fields: by ["value.status"]. measure: a field to sum. ' +
-    "minCount 2 finds duplicates.",
+    'Counts the matches of search, grouped by fields: by ["value.status"]. measure: a field for sum and mean. ' +
+    "minCount 2 finds duplicates. Redis keys also have key.prefix, key.type, key.ttl, key.expires and key.size (bytes).",
   fields: "The fields of all matches of search, not of a sample: types, frequency, range, top values, and oddities.",
   lag:
     "Lag and verdict of the consumer groups, queues and job queues of a connection, worst first. " +
@@ -47,6 +47,9 @@ const DESCRIPTIONS: Readonly<Record<ToolName, string>> = {
   changes:
     "What was added, changed or deleted since a mark (its id, or the marked address), likely bugs, and how it differs from the previous mark's run. " +
     "within: only below this address. brief: only the differing fields of values. ended: the program has exited.",
+  compare:
+    "Only the differences between address (A) and other (B), largest first: settings and fields of two topics, " +
+    "tables or streams, keys of two prefixes, topics of two Kafka connections, or two values. Says if a masked value differs.",
 };
 
 /** Options whose derived schema would be long. The operation validates their members. */
@@ -55,6 +58,7 @@ const SHORT_SCHEMAS: Readonly<Record<string, JsonSchema>> = {
   to: { type: "string" },
   since: { type: "string" },
   key: { type: "string" },
+  other: { type: "string" },
   where: { type: "array", items: { type: "object", description: "{field, equals} or {field, contains}" } },
 };
 

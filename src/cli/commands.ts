@@ -57,6 +57,9 @@ const QUERY = {
   "engine spark": "run on the Spark of an HDFS connection; for a URL, on that in SPARK_REMOTE",
 };
 
+const KEY_FIELDS = `Keys in Redis and Memcached have fields that need no value, and so no --allow-trace: key.prefix, key.type,
+key.ttl (seconds, or null), key.expires (true or false), and in Redis key.size (bytes of memory).`;
+
 const TABLE = {
   list: {
     operations: ["list"],
@@ -117,6 +120,7 @@ const TABLE = {
       "search 'kafka://localhost:9092/ship*' --text refund --follow",
       "search mongodb://localhost/shop/orders --query '{ total: { $gt: 100 } }'",
     ],
+    notes: [KEY_FIELDS],
   },
   count: {
     operations: ["count"],
@@ -124,7 +128,7 @@ const TABLE = {
     summary: "Count items by the values of their fields",
     flags: {
       "by FIELD,FIELD": "the fields whose values make a group",
-      "measure FIELD": "add the sum, min and max of this field",
+      "measure FIELD": "add the sum, min, max and mean of this field",
       "min-count N": "only groups of at least N; 2 finds duplicates",
       ...QUERY,
       ...limit("groups", 1000),
@@ -134,19 +138,23 @@ const TABLE = {
       "count orders.parquet --by value.status --expression 'value.total > 100' --json",
       "count kafka://localhost:9092/orders --by key --min-count 2",
       "count redis://localhost/0/events --entries --by value.status --allow-trace",
+      "count redis://localhost/0 --by key.prefix,key.expires --measure key.size",
     ],
+    notes: [KEY_FIELDS],
   },
   fields: {
     operations: ["fields"],
     operands: "ADDRESS",
     summary: "List the fields of all items, with their types, values and oddities",
     flags: {
+      "types LANGUAGE": "print the values' type instead: json-schema, typescript, python, java or go",
       ...CONDITIONS,
       entries: QUERY.entries,
       ...FORMAT,
       ...COMMON,
     },
     examples: [
+      "fields kafka://localhost:9092/orders --types typescript",
       "fields kafka://localhost:9092/orders --from 1d",
       "fields redis://localhost/0/user:/ --allow-trace",
       "fields orders.parquet --expression 'total > 100' --json",
@@ -240,6 +248,27 @@ const TABLE = {
       "changes cluster://local --profiles profiles.json --allow-trace --check -- npm test",
       "changes redis://localhost/0 --allow-trace --limit all -- node checkout.js",
       "changes redis://localhost/2 --allow-trace --baseline checkout.baseline.yaml --update-baseline -- npm test",
+    ],
+  },
+  compare: {
+    operations: ["compare"],
+    operands: "A B",
+    summary: "List how two topics, tables, prefixes, connections or items differ",
+    flags: {
+      check: "exit with 4 if there is a difference",
+      "expression EXPR": "only the records or rows that match, such as 'value.total > 100'",
+      "from POSITION": `of topics and streams: ${CONDITIONS["from POSITION"]}`,
+      "to POSITION": CONDITIONS["to POSITION"],
+      "time-zone ZONE": CONDITIONS["time-zone ZONE"],
+      ...TRACE,
+      "limit N|all": "max differences; default 500, and all with --jsonl",
+      ...COMMON,
+    },
+    examples: [
+      "compare kafka://staging:9092/orders kafka://localhost:9092/orders --from 1h",
+      "compare orders/dt=2026-03-03 orders/dt=2026-03-04 --check",
+      "compare 'redis://localhost/3/driver:*' 'redis://localhost/4/driver:*' --allow-trace",
+      "compare cluster://staging/kafka cluster://prod/kafka --profiles profiles.json --check",
     ],
   },
   export: {

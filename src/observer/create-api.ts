@@ -37,6 +37,7 @@ export function createApi<Link>(observer: Observer, frontEnd: FrontEnd<Link>): C
     fields: method("fields"),
     mark: method("mark"),
     changes: (id, options) => method("changes")(undefined, { ...options, id }),
+    compare: (link, other, options) => method("compare")(link, { ...options, other }),
   };
 }
 

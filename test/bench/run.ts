@@ -25,6 +25,7 @@ const BENCHMARKS: Readonly<Record<string, () => Promise<Benchmark>>> = {
   decode: () => import("./decode"),
   search: () => import("./search"),
   count: () => import("./count"),
+  fields: () => import("./fields/fields"),
   masking: () => import("./masking"),
   tunnel: () => import("./tunnel"),
   neighbours: () => import("./neighbours"),
@@ -61,7 +62,7 @@ async function runBenchmark(
   if (!needs || isBesideEngine()) return run(options);
   const args = [[name, ...(options.parts ?? [])].join(","), ...(options.smoke ? ["--smoke"] : [])];
   const command = [process.execPath, ...process.execArgv, __filename, ...args];
-  const { code, output } = await runBesideEngine({ needs, command, capturesOutput: true });
+  const { code, output } = await runBesideEngine({ engine: "podman", needs, command, capturesOutput: true });
   if (code !== 0) throw new Error(`The benchmark ${name} failed beside its engine.`);
   return JSON.parse(output)[name];
 }

@@ -72,6 +72,7 @@ describe("a job on Spark", () => {
       "spark.connect.authenticate.token": TOKEN,
       "spark.connect.progress.reportInterval": "200ms",
       "spark.sql.files.maxPartitionBytes": "4m",
+      "spark.sql.execution.arrow.compression.codec": "zstd",
     };
     spark = await startOwnSpark({ ...TWO_EXECUTORS, settings });
     await write("orders/day=01/a.csv", "id,city,total\n1,Oslo,5.50\n2,Lyon,7.25\n");
@@ -93,8 +94,8 @@ describe("a job on Spark", () => {
     const { code, stdout } = await runMain([...args, "--json", "--engine", "spark"], { environment });
     const { groups, total, distinct, complete, engine } = JSON.parse(stdout);
     assert.deepEqual(groups, [
-      { values: ["Oslo"], count: 2, sum: "5.75", min: "0.25", max: "5.50" },
-      { values: ["Lyon"], count: 1, sum: "7.25", min: "7.25", max: "7.25" },
+      { values: ["Oslo"], count: 2, sum: "5.75", min: "0.25", max: "5.50", mean: "2.875" },
+      { values: ["Lyon"], count: 1, sum: "7.25", min: "7.25", max: "7.25", mean: "7.25" },
     ]);
     assert.deepEqual([code, total, distinct, complete, engine], [0, 3, 2, true, "spark"]);
     const printed = await runMain([...args, "--engine", "spark"], { environment });

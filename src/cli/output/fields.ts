@@ -17,6 +17,15 @@ const MIN_NAMED_SHARE = 0.2;
 export function printFields(result: ApiFields<string>, terminal: Terminal): void {
   const { fields, total, oddities, complete, coverage } = result;
   const { out } = terminal;
+  if (result.code !== undefined) {
+    out.writeLines(
+      result.code
+        .trimEnd()
+        .split("\n")
+        .map((line) => shown(line.replaceAll("\t", "    "))),
+    );
+    return;
+  }
   const estimated = new Set(result.estimated);
   const odd = new Set(oddities.map(({ path }) => path));
   // Separators would break the arithmetic of a script.
@@ -76,7 +85,7 @@ const formatValue = (value: unknown): string => clip(formatCell(value), MAX_VALU
 function formatValues({ distinct = 0, present, min, max, top, types }: Field): string {
   const isRange = min !== undefined && (distinct > MAX_CHOICES || top.every(({ count }) => count === 1));
   const isDominated = (top[0]?.count ?? 0) >= Math.max(2, present * MIN_NAMED_SHARE) && types[0]?.type !== "number";
-  if (isRange && !isDominated) return distinct === 1 ? formatValue(min) : `${formatValue(min)} – ${formatValue(max)}`;
+  if (isRange && !isDominated) return [...new Set([min, max].map(formatValue))].join(" – ");
   const named = top
     .slice(0, MAX_NAMED)
     .map(({ value, count }) => `${formatValue(value)} ${formatShare(count, present)}`);

@@ -18,6 +18,7 @@ import { RunOnSpark } from "./spark-status";
 export function Header({ model, state, frame }: TableProps) {
   const { words } = frame;
   const { showsFields = false } = state;
+  const compare = { id: "compare", label: words.compareWith, onPick: () => model.send({ type: "compare" }) };
   return (
     <PageHeader
       heading={{ ...buildHeading({ state, frame }), profiles: state.profile && [state.profile] }}
@@ -29,8 +30,8 @@ export function Header({ model, state, frame }: TableProps) {
         ],
         selected: showsFields ? FIELDS_TAB : "rows",
       }}
-      more={{ label: words.more, items: listMenuItems({ model, state, frame }) }}
       onTab={(next) => model.showFields(next === FIELDS_TAB)}
+      more={{ label: words.more, items: [...listMenuItems({ model, state, frame }), compare] }}
     />
   );
 }

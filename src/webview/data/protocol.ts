@@ -207,6 +207,7 @@ export type FromData =
   /** asks the user for another value of a `DataOption` */
   | { readonly type: "option"; readonly name: string }
   | { readonly type: "switchProfile"; readonly showsFields: boolean }
+  | { readonly type: "compare" }
   | { readonly type: "remember" }
   | { readonly type: "retry" }
   | { readonly type: "map" }
