@@ -219,7 +219,8 @@ describe("the layers", () => {
     for (const file of files.filter((one) =>
       /^src\/core\/(expression\/|values\/field-types|input\/(punctuation|time-examples)|time-units)/.test(one),
     ))
-      for (const path of importsOf(file)) assert.match(path, /^\.\/|\/(punctuation|field-types)$/, `${file} imports ${path}`);
+      for (const path of importsOf(file))
+        assert.match(path, /^\.\/|\/(punctuation|field-types)$/, `${file} imports ${path}`);
   });
 
   it("say where a login goes, which decides where a stored secret may go", () => {

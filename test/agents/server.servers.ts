@@ -52,7 +52,10 @@ describe("the MCP server", () => {
 
   it("lists its read-only tools in few bytes", async () => {
     const { tools } = await mcp.client.listTools();
-    assert.equal(tools.map(({ name }) => name).join(), "list,read,search,count,fields,lag,jobs,locks,health,mark,changes");
+    assert.equal(
+      tools.map(({ name }) => name).join(),
+      "list,read,search,count,fields,lag,jobs,locks,health,mark,changes",
+    );
     assert.ok(tools.every(({ annotations }) => annotations?.readOnlyHint));
     assert.match(mcp.client.getInstructions() ?? "", /Redis.*Kafka.*mark.*changes/);
     // o200k_base needs a token for 4.1 bytes of this list, so these are fewer than 1,500.

@@ -1,11 +1,10 @@
 // Fields against the tools that describe a set of items, and against our own count. Each side is a new process.
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { REPOSITORY } from "../../../dev/servers/folders";
 import { kafkaToolOf } from "../../../dev/servers/toolbox/toolbox";
 import { withBroker } from "../broker";
 import { installPackage } from "../libraries/libraries";
-import { execute, findPython, provideFolder, toCli } from "../matrix/contenders";
+import { execute, findPython, provideFolder, splitLines, toCli } from "../matrix/contenders";
 import { ALL_PEERS, DUCKDB, type OrderFiles, provideOrders } from "../matrix/files/orders";
 import { type BenchOptions, runParts } from "../options";
 import { buildObserver, measureProcess, type Program } from "../processes";
@@ -33,13 +32,8 @@ import duckdb, sys
 duckdb.sql(f"""COPY (SELECT id, md5(id::VARCHAR) AS token, {{'n': id * 3}} AS detail FROM range({sys.argv[2]}) AS ids(id))
   TO '{sys.argv[1]}/ids.jsonl' (FORMAT json)""")`;
 
-const MEASURE_MEMORY = `
-const [observer, file] = process.argv.slice(1);
-const { api, close } = require(observer).openObserver({ profiles: [] });
-api.fields(url.pathToFileURL(file).href).then(({ fields }) => {
-  const distinct = fields.flatMap((field) => field.distinct ?? []);
-  console.log(JSON.stringify({ distinct, peakMb: Math.round(process.resourceUsage().maxRSS / 1024) }));
-}).finally(close);`;
+/** Prints the peak memory of its process, in kilobytes, as the last line. */
+const PRINT_PEAK = 'data:text/javascript,process.on("exit", () => console.log(process.resourceUsage().maxRSS))';
 
 export async function run(options: BenchOptions): Promise<object> {
   const { smoke } = options;
@@ -104,9 +98,11 @@ export async function run(options: BenchOptions): Promise<object> {
         const { command, env } = await findPython(smoke ? DUCKDB : ALL_PEERS);
         await execute(command, ["-c", WRITE_DISTINCT, draft, `${rows}`], { env });
       });
-      const args = ["-e", MEASURE_MEMORY, join(REPOSITORY, "dist", "observer.js"), join(folder, "ids.jsonl")];
-      const { sample, output } = await measureProcess({ command: process.execPath, args });
-      const { distinct, peakMb }: { distinct: number[]; peakMb: number } = JSON.parse(output);
+      const { command, args } = toCli(["fields", join(folder, "ids.jsonl"), "--jsonl"], () => []);
+      const { sample, output } = await measureProcess({ command, args: ["--import", PRINT_PEAK, ...args] });
+      const lines = splitLines(output);
+      const peakMb = Math.round(Number(lines.at(-1)) / 1024);
+      const distinct = lines.slice(0, -1).flatMap((line): number[] => JSON.parse(line).distinct ?? []);
       return {
         ...sample,
         peakMb,

@@ -76,9 +76,11 @@ describeMongodb("queries that MongoDB answers", () => {
     const { rows, code } = await runJson("fields", `${url}/visits`, "--expression", "doctor = dr-1");
     assert.deepEqual(
       rows.map(({ path, types: [{ type, count }] }) => `${path} ${type} ${count}`).slice(0, 6),
-      ["_id objectId", "n number", "doctor string", "minutes number", "fee number", "at date"].map((one) => `${one} 4000`),
+      ["_id objectId", "n number", "doctor string", "minutes number", "fee number", "at date"].map(
+        (one) => `${one} 4000`,
+      ),
     );
-    assert.deepEqual([code, rows[4].min, rows[4].max, rows[5].min], [0, 20.05, 519.05, "2026-02-02T02:41:00Z"]);
+    assert.deepEqual([code, rows[4].min, rows[4].max, rows[5].min], [0, 20.05, 519.05, "2026-02-02T02:41:00.000Z"]);
     assert.equal((await runJson("read", rows[0].types[0].example)).rows[0].n, 1);
     const counted = await runJson("count", `${url}/visits`, "--expression", "at is date and room.* = R-7");
     assert.equal(counted.rows[0].count, 1);

@@ -17,6 +17,7 @@ const MAX_KEPT_LENGTH = 200;
 const MAX_LISTED_STRINGS = 20;
 /** Numbers with so few digits differ if their doubles do. */
 const MAX_PLAIN_DIGITS = 15;
+const MAX_LONG_DIGITS = 19;
 /** Up to this size, an integer differs from its double by less than 2^23. */
 const MAX_INTEGER = 2 ** 75;
 /** Larger numbers have no room for the bound of a bar above them. */
@@ -142,14 +143,32 @@ export class FieldValues {
     const double = Number(value);
     if (Number.isSafeInteger(double)) this.addDouble(double, weight, item);
     else if (Math.abs(double) > MAX_INTEGER) this.addDigits(`${value}`, weight, item);
-    else {
-      hash.ofNumber(double, SALTS.number + 256 * Number(value - BigInt(double)));
-      const entry = this.counts.add(hash.high, hash.low, weight, item);
+    else this.addLarge(double, Number(value - BigInt(double)), weight, item);
+  }
+
+  /** Adds an integer beyond 2^53 as its nearest double and the rest. It makes a `bigint` only if that may be kept. */
+  private addLarge(double: number, rest: number, weight: number, item: number): void {
+    hash.ofNumber(double, SALTS.number + 256 * rest);
+    const entry = this.counts.add(hash.high, hash.low, weight, item);
+    const { numbers } = this;
+    if (entry >= 0 || !numbers || double <= numbers.min || double >= numbers.max) {
+      const value = BigInt(double) + BigInt(rest);
       if (entry >= 0) this.counts.keep(entry, toKept("number", value));
       if (this.minInteger === undefined || value < this.minInteger) this.minInteger = value;
       if (this.maxInteger === undefined || value > this.maxInteger) this.maxInteger = value;
-      this.measure(double, weight);
     }
+    this.measure(double, weight);
+  }
+
+  /** Adds an integer of 16 to 19 digits. A double holds its last 12 digits exactly, and also the others times 10^12. */
+  private addLong(bytes: Buffer, first: number, end: number, sign: number, weight: number, item: number): void {
+    let high = 0;
+    let low = 0;
+    for (let at = first; at < end - 12; at++) high = high * 10 + ((bytes[at] as number) - ZERO);
+    for (let at = end - 12; at < end; at++) low = low * 10 + ((bytes[at] as number) - ZERO);
+    const double = high * 1e12 + low;
+    if (Number.isSafeInteger(double)) this.addDouble(sign * double, weight, item);
+    else this.addLarge(sign * double, sign * (high * 1e12 - double + low), weight, item);
   }
 
   /** Adds bytes such as `-12.50`. Returns false for any other notation, and for digits after a leading zero. */
@@ -164,21 +183,20 @@ export class FieldValues {
       else return false;
     }
     if (first === end || (bytes[first] === ZERO && end - first > 1 && point !== first + 1)) return false;
-    if (end - first > MAX_PLAIN_DIGITS) {
-      const digits = bytes.toString("latin1", start, end);
-      if (point < 0 && end - first <= MAX_KEPT_LENGTH) this.addInteger(BigInt(digits), weight, item);
-      else this.addDigits(digits, weight, item);
-    } else {
-      const size = point < 0 ? units : units / (POWERS[end - 1 - point] as number);
-      this.addDouble(first > start ? -size : size, weight, item);
-    }
+    const sign = first > start ? -1 : 1;
+    const digits = end - first - Number(point >= 0);
+    if (digits <= MAX_PLAIN_DIGITS)
+      this.addDouble(sign * (point < 0 ? units : units / (POWERS[end - 1 - point] as number)), weight, item);
+    else if (point < 0 && digits <= MAX_LONG_DIGITS) this.addLong(bytes, first, end, sign, weight, item);
+    else this.addDigits(bytes.toString("latin1", start, end), weight, item);
     return true;
   }
 
   /** Adds a number with any number of digits. */
   addDigits(digits: string, weight: number, item: number): void {
     const double = Number(digits);
-    const isShort = digits.length <= MAX_PLAIN_DIGITS && double !== 0 && Number.isFinite(double);
+    // A double has fewer digits near 0.
+    const isShort = digits.length <= MAX_PLAIN_DIGITS && Math.abs(double) > 1e-300 && Number.isFinite(double);
     const isLarge = Math.abs(double) > Number.MAX_SAFE_INTEGER && Math.abs(double) <= MAX_INTEGER;
     const [integer] = (isLarge && /^[-+]?\d+(?=\.?0*$)(?!\d)/.exec(digits)) || [];
     if (integer) {
