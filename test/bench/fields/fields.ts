@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { kafkaToolOf } from "../../../dev/servers/toolbox/toolbox";
 import { withBroker } from "../broker";
 import { installPackage } from "../libraries/libraries";
-import { execute, findPython, provideFolder, splitLines, toCli } from "../matrix/contenders";
+import { execute, findPython, provideFolder, toCli } from "../matrix/contenders";
 import { ALL_PEERS, DUCKDB, type OrderFiles, provideOrders } from "../matrix/files/orders";
 import { type BenchOptions, runParts } from "../options";
 import { buildObserver, measureProcess, type Program } from "../processes";
@@ -100,7 +100,7 @@ export async function run(options: BenchOptions): Promise<object> {
       });
       const { command, args } = toCli(["fields", join(folder, "ids.jsonl"), "--jsonl"], () => []);
       const { sample, output } = await measureProcess({ command, args: ["--import", PRINT_PEAK, ...args] });
-      const lines = splitLines(output);
+      const lines = output.trim().split("\n");
       const peakMb = Math.round(Number(lines.at(-1)) / 1024);
       const distinct = lines.slice(0, -1).flatMap((line): number[] => JSON.parse(line).distinct ?? []);
       return {
