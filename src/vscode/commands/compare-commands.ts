@@ -3,6 +3,7 @@ import { commands, l10n, Uri } from "vscode";
 import { text } from "../../core/text";
 import { askPlace } from "../command-kit/ask-place";
 import type { Command } from "../command-kit/command";
+import { findActivePage } from "../command-kit/open-pages";
 import { confirmDone, inform } from "../notifications";
 import type { FeatureLoader } from "../panels/feature-loader";
 import type { Services } from "../services";
@@ -25,10 +26,10 @@ export function compareCommands(services: Services, features: FeatureLoader): Re
     },
     /** It starts from the given row, or else from the active page or document. With two uris, it asks nothing. */
     compare: async (target?: Uri | Row, other?: unknown) => {
-      const { compare, findActivePlace } = await features.load();
+      const { compare } = await features.load();
       if (target instanceof Uri && other instanceof Uri) return compare.open(target, other);
-      const page = target ? undefined : findActivePlace();
-      const known = page ? toUri(page) : comparedUri(target);
+      const page = target ? undefined : findActivePage()?.getAddress();
+      const known = page?.connection ? toUri(page) : comparedUri(target);
       const asked = known ? undefined : await askPlace(services.observer, text("Compare"));
       const first = known ?? (asked && toUri(asked));
       if (first) await compare.compareWith(first, selected);

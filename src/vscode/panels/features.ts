@@ -1,6 +1,5 @@
 import type { PanelId } from "../../features/features";
 import type { Monitors } from "../../observer/create-monitors";
-import { findActivePlace } from "./frame/compared-pages";
 import type { FeatureContext } from "./frame/context";
 import { MatchWaits } from "./frame/match-waits";
 import { Preview } from "./frame/preview";
@@ -55,8 +54,7 @@ export function activateFeatures(loader: Omit<FeatureContext, "preview">, monito
     queues: activateQueues(context, monitors.lag),
     listTable: activateListTable(context),
     compare: activateCompare(context, search.show),
-    findActivePlace,
-  } satisfies Record<PanelId | "findActivePlace", unknown>;
+  } satisfies Record<PanelId, unknown>;
 }
 
 export type ActiveFeatures = ReturnType<typeof activateFeatures>;

@@ -1,4 +1,4 @@
-// The pages that offer “Compare With…”, and the one of them that the palette's command starts from.
+// The pages that offer “Compare With…”.
 import type { Address } from "../../../core/address";
 import { text } from "../../../core/text";
 import type { Sessions } from "../../../observer/sessions";
@@ -14,9 +14,3 @@ export function isCompared(kind: PageKind<unknown>["id"], sessions: Sessions, ad
   const isPrefix = system?.names?.levels === "keys" && address.path.at(-1) === "";
   return Boolean(system?.comparedAs?.(address) ?? place?.hasKeyTable ?? place?.language ?? isPrefix);
 }
-
-/** Each open kind of panel adds a function that returns the place of its active page, if that can be compared. */
-export const activePlaces = new Set<() => Address | undefined>();
-
-export const findActivePlace = (): Address | undefined =>
-  [...activePlaces].map((find) => find()).find((place) => place !== undefined);

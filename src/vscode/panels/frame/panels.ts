@@ -17,7 +17,7 @@ import { buildChip, buildSwitchChip } from "../../profiles/profile-chip";
 import { SECTION } from "../../settings";
 import { openDocument, toUri } from "../../uris";
 import { WEBVIEW_OPTIONS } from "../../webview-html";
-import { activePlaces, isCompared } from "./compared-pages";
+import { isCompared } from "./compared-pages";
 import type { FeatureContext } from "./context";
 import { createItemHost, type ItemContext } from "./item-host";
 import { KeptFields } from "./kept-fields";
@@ -64,12 +64,7 @@ export class Panels<S> implements Disposable {
     private readonly preview?: Preview,
   ) {
     const { profiles, observer } = context.services;
-    const findActivePlace = () =>
-      [...this.open.values()].find(({ tab, address }) => tab.panel.active && isCompared(kind.id, observer, address))
-        ?.address;
-    activePlaces.add(findActivePlace);
     this.stopListening = [
-      () => activePlaces.delete(findActivePlace),
       profiles.onDidChange(() => {
         for (const { conversation } of this.open.values()) conversation.updateProfile();
       }),
