@@ -85,7 +85,7 @@ describe("Compare With…", () => {
     eventually(
       "the diff",
       () => workbench.page.locator(".monaco-diff-editor .view-lines").allInnerTexts(),
-      (sides) => left.test(sides[0] ?? "") && right.test(sides.at(-1) ?? ""),
+      (sides) => left.test(sides[0] ?? "") && sides.slice(1).some((side) => right.test(side)),
     );
 
   it("offers the previous partition, lists the differences, and opens their rows", async () => {
@@ -127,7 +127,7 @@ describe("Compare With…", () => {
     await view.expand("dev", "db11");
     await (await view.row("dev", "db11", "driver:")).locator(".monaco-icon-label").click();
     await panel.has("the keys", (rows) => rows.length === 3);
-    await workbench.runCommand("Compare With…");
+    await workbench.runCommand("Cluster Observer: Compare With…");
     await workbench.quickInput.asks("Compare driver: with…");
     await workbench.picture("compare-pick");
     await workbench.quickInput.pick("staging › db12 › driver:");

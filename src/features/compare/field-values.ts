@@ -68,6 +68,8 @@ export function addValueTests(tests: FieldTests, shared: SharedField): "allValue
     const counts = mapPair(known, (one) => one.count(id));
     const whole = mapPair(counts, ([least], side): Share => ({ count: least, of: countFilled(field[side]) }));
     const only = SIDES.find((side) => known[getOther(side)].lacks(id));
+    // The values of a type that the other side lacks are reported as that type.
+    if (only && !field[getOther(only)].types.some(({ type }) => type === value.type)) continue;
     if (only || (whole.a.count > 0 && whole.b.count > 0))
       tests.values.add(whole.a, whole.b, () => describeOnlyValue(shared, only ?? "a", value, whole));
     if (only) continue;

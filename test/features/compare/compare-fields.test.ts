@@ -29,6 +29,7 @@ const PLANTED: readonly (readonly [expected: string, plant: Plant])[] = [
   ["fare present", change("fare", (fare, random) => (random.chance(0.5) ? fare : undefined))],
   ["seats type", change("seats", (seats) => `${seats}`)],
   ["km type", change("km", (km, random) => (random.chance(0.01) ? `${km}` : km))],
+  ["seats type", change("seats", (seats, random) => (random.chance(0.1) ? `${seats}` : seats))],
   ["tip nulls", change("tip", (tip, random) => (random.chance(0.05) ? null : tip))],
   [
     "city valuesOnlyInA",
