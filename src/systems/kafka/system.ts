@@ -135,6 +135,7 @@ export const kafka: System = {
     crowded: {
       "topic ": ["open", "changeConfig", "addPartitions"],
       "(partition|group) ": ["skipRecord"],
+      "(topics|connector) ": [],
       "record ": ["decodeAs", "openSchema"],
     },
     compared: [CONNECTION_KIND, "kafka.topics"],

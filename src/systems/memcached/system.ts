@@ -43,7 +43,7 @@ export const memcached: System = {
     parseTarget(address)?.kind === "name"
       ? { kind: "memcached.key", readable: true, expandable: false, hasBytes: true, copyable: true }
       : undefined,
-  menus: { crowded: { "key ": [] }, compared: ["memcached.namespace"] },
+  menus: { crowded: { "(key|namespace) ": [] }, compared: ["memcached.namespace"] },
   disclosure: {
     plainKinds: ["memcached.namespace", "memcached.key", "memcached.slabs", "memcached.slab"],
   },

@@ -74,7 +74,7 @@ export const mongodb: System = {
     isDocument(parseTarget(address))
       ? { kind: "mongodb.document", readable: true, expandable: false, copyable: true }
       : undefined,
-  menus: { crowded: { "(database|collection) ": [] }, compared: ["mongodb.collection", "mongodb.view"] },
+  menus: { crowded: { "(database|collection|view|document) ": [] }, compared: ["mongodb.collection", "mongodb.view"] },
   disclosure: {
     plainKinds: ["mongodb.database", "mongodb.collection", "mongodb.view"],
     keyDepth: 2,

@@ -54,7 +54,7 @@ export const rabbitmq: System = {
     return isListed ? { kind: `rabbitmq.${is}`, readable: true, expandable: false } : undefined;
   },
   menus: {
-    crowded: { "queues ": [], "queue ": ["publish", "move"], "exchange ": ["publish"] },
+    crowded: { "vhost ": [], "queues ": [], "queue ": ["publish", "move"], "exchange ": ["publish"] },
     withoutOpenButton: ["rabbitmq.queue"],
   },
   disclosure: {
