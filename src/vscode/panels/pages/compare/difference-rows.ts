@@ -37,7 +37,7 @@ export function buildFrame(
   const side = { grow: 3, minWidth: 140, fitsUpTo: 420, optional: true };
   return {
     heading: {
-      name: `${names.a} ↔ ${names.b}`,
+      name: `${write.say(text("A: {0}", names.a))} ↔ ${write.say(text("B: {0}", names.b))}`,
       icon: "arrow-swap",
       facts: snapshot ? [write.fact(summarize(snapshot))] : [],
       buttons: diff && [{ ...action(ACTIONS.diff, diff, "diff"), hasLabel: true }],
