@@ -11,6 +11,7 @@ import { DocumentLanguages } from "./documents/languages";
 import { DocumentLenses } from "./documents/lenses";
 import { PartStatus } from "./documents/part-links";
 import { ProfileStatus } from "./documents/profile-status";
+import { recoverTabs } from "./documents/recover-tabs";
 import { Saving } from "./documents/saving";
 import { timeHints } from "./documents/time-hints";
 import type { EditRunner } from "./edits/edit-runner";
@@ -29,6 +30,7 @@ export function registerDocuments(services: Services, editor: EditRunner, report
   const lenses = new DocumentLenses(observer, documents, decoded, headers);
   return [
     following,
+    ...recoverTabs(observer),
     new AgeStatus(documents, following),
     new ProfileStatus(services),
     partStatus,

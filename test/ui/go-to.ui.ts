@@ -101,8 +101,7 @@ describe("one way in, and searches that a team shares", () => {
     await workbench.runCommand("Redis: Set Time to Live…");
     await workbench.quickInput.says("Now: no TTL");
     await workbench.quickInput.answer("2h");
-    await workbench.quickInput.says("goto.rides:7");
-    await workbench.quickInput.cancel();
+    assert.match(await workbench.dialog("Cancel"), /time to live of goto\.rides:7/);
   });
 
   it("copies the search of a page as a command that a shell runs as it is", async () => {

@@ -317,6 +317,8 @@ export interface EditOutcome {
   readonly left: readonly Text[];
   /** The nodes whose rows and children must be reloaded. */
   readonly changed: readonly Address[];
+  /** The items that have left their place. Open tabs and pages follow them. */
+  readonly departures?: readonly Departure[];
   /** The new node, which the tree reveals. */
   readonly reveal?: Address;
   /** The last record that was appended to each partition. The report leads to one of them. */
@@ -327,6 +329,12 @@ export interface EditOutcome {
   readonly peeked?: Address;
   /** JSON of data that the server may no longer have. It opens as an unsaved document, which survives a reload. */
   readonly lastCopy?: string;
+}
+
+export interface Departure {
+  readonly from: Address;
+  /** The new address after a rename or move. Without it, `from` was deleted, or some of its items were. */
+  readonly to?: Address;
 }
 
 export interface WrittenRecord {

@@ -47,11 +47,11 @@ export async function askForPlaces(
     if ("path" in address && address.path.length > 0 && (await observer.find(address, signal)))
       take([describe(address, typed)]);
   };
-  const suggest = async ({ id, parse }: GoTo) => {
-    // For a text that is no path, a file system suggests its top directories.
-    const isValid = "path" in parse(typed, top, connection.values);
+  // A file system suggests all entries of the directory. The server has applied a pattern by itself.
+  const lastName = /[*?[]/.test(typed) ? "" : typed.slice(typed.lastIndexOf("/") + 1);
+  const suggest = async ({ id }: GoTo) => {
     const all = await observer.suggest(top, id, typed, signal);
-    take(all.flatMap(({ address, label }) => (isValid || hasWords(label, typed) ? describe(address, label) : [])));
+    take(all.flatMap(({ address, label }) => (hasWords(label, lastName) ? describe(address, label) : [])));
   };
   const outcomes = await Promise.allSettled([...distinct.map(findExact), ...distinct.map(suggest)]);
   const failed = outcomes.find((outcome) => outcome.status === "rejected");

@@ -2,6 +2,7 @@ import { type Address, formatAddress } from "../../core/address";
 import type { ValueDecoder } from "../../core/contract/decoding";
 import type {
   Answers,
+  Departure,
   Edit,
   EditInput,
   EditOutcome,
@@ -400,11 +401,16 @@ export class Tally {
   private readonly left: Text[] = [];
   private readonly warnings: Text[] = [];
   private readonly changed = new Map<string, Address>();
+  private readonly departures: Departure[] = [];
   private unlisted = 0;
   succeeded = 0;
 
   change(...addresses: readonly Address[]): void {
     for (const address of addresses) this.changed.set(formatAddress(address), address);
+  }
+
+  depart(departure: Departure): void {
+    this.departures.push(departure);
   }
 
   fail(failure: Failure): void {
@@ -458,6 +464,7 @@ export class Tally {
       failed: this.failures,
       left: [...this.left, ...more],
       changed: [...this.changed.values()],
+      ...(this.departures.length ? { departures: this.departures } : {}),
       ...(reveal && this.failures.length === 0 ? { reveal } : {}),
     };
   }

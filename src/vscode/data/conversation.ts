@@ -94,6 +94,8 @@ export class DataConversation {
   private chosen: string | undefined;
   private gaps = new SeenGaps();
   private hasFrame = false;
+  /** Whether the view shows a failure in place of the table. */
+  private hasFailed = false;
   /** The map that the shown failure proposes. */
   private mapping: AddressMapping | undefined;
   private wantedRow: number | undefined;
@@ -121,6 +123,11 @@ export class DataConversation {
     else this.wantedRow = index;
   }
 
+  /** Called when the file's server responds again. */
+  recover(): void {
+    if (this.hasFailed) this.receive({ type: "retry" });
+  }
+
   dispose(): void {
     this.current.abort();
     this.queries?.dispose();
@@ -130,6 +137,7 @@ export class DataConversation {
     // Answers that are still on their way belong to the old table.
     this.dispose();
     this.current = new AbortController();
+    this.hasFailed = false;
     this.table = undefined;
     this.queries = undefined;
     this.gaps = new SeenGaps();
@@ -347,6 +355,7 @@ export class DataConversation {
     if (type === "ready" || type === "retry" || type === "rows") {
       const { what, why, fix, mapping } = toFailure(error, this.host.otherwise);
       this.mapping = mapping;
+      this.hasFailed = true;
       const problem = {
         what: translate(what),
         ...(why && { why: translate(why) }),

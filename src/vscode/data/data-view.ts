@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { addressFromUriParts, SCHEME } from "../../core/address";
 import { commands, type Disposable, l10n, RelativePattern, Uri, type WebviewPanel, window, workspace } from "vscode";
+import { addressFromUriParts, containsAddress, SCHEME } from "../../core/address";
 import { formatSuggestion } from "../../core/address-mapping";
 import { takesSpark } from "../../core/contract/spark";
 import { Failure } from "../../core/failure";
@@ -162,6 +162,12 @@ export class DataFileView {
           const hadSpark = hasSpark;
           hasSpark = this.locateForSpark()?.hasServer;
           if ((rules !== before && this.opened?.table.textOptions) || hasSpark !== hadSpark) this.readAgain();
+        }),
+      },
+      {
+        dispose: services.observer.onServerEvent(({ kind, address }) => {
+          const own = addressFromUriParts(uri);
+          if (kind === "returned" && own && containsAddress(address, own)) this.conversation.recover();
         }),
       },
       ...(uri.scheme === "file" ? [onDidWrite(uri, () => this.readAgain())] : []),

@@ -178,6 +178,19 @@ export class DocumentCache {
     else if (reading) this.known.set(formatted.toString(), reading);
   }
 
+  /** Lets a renamed document open in the version that its unsaved text is based on, so that a save sees later changes. */
+  carry(from: Uri, to: Uri): void {
+    const reading = this.known.get(from.toString());
+    this.opening.delete(to.toString());
+    if (reading)
+      this.known.set(to.toString(), {
+        part: reading.part,
+        since: reading.since,
+        ...reading.shown,
+        takenAt: Date.now(),
+      });
+  }
+
   /** Called for a closed document, which a decoded one may have replaced. */
   forget(uri: Uri): void {
     if (openSources().map(String).includes(uri.toString())) this.expire(uri);

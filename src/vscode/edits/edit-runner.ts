@@ -4,6 +4,7 @@ import { noteConnection } from "../../core/address-mapping";
 import type {
   Answers,
   AppliedEdit,
+  Departure,
   Edit,
   EditOutcome,
   EditPlan,
@@ -24,6 +25,7 @@ import {
   requireEditable,
 } from "../../observer/edits/plan-edit";
 import { findSystem } from "../../systems/index";
+import { followDepartures } from "../documents/follow-departures";
 import { localize } from "../localize";
 import { type Action, offerWith, report } from "../notifications";
 import type { Services } from "../services";
@@ -71,6 +73,8 @@ export class EditRunner {
   private readonly edited = new EventEmitter<readonly Address[]>();
   /** Gives the addresses that an edit has changed. Unlike the event of documents, it never comes from a poll. */
   readonly onDidEdit = this.edited.event;
+  private readonly departed = new EventEmitter<readonly Departure[]>();
+  readonly onDidDepart = this.departed.event;
   private readonly wrote = new EventEmitter<readonly Address[]>();
   /** Gives the addresses of `EditOutcome.appended`. */
   readonly onDidWrite = this.wrote.event;
@@ -386,10 +390,13 @@ export class EditRunner {
     return (await this.questions.chooseOrSkip(edit, at, { plan }, true)) !== undefined;
   }
 
-  private refreshViews({ changed, reveal, appended }: EditOutcome): void {
+  private refreshViews({ changed, departures, reveal, appended }: EditOutcome): void {
+    const { documents, log } = this.services;
     const sidebar = this.getSidebar();
     const shown = sidebar.tree.showEdited(changed);
-    for (const address of changed) this.services.documents.refresh(toUri(address));
+    if (departures) this.departed.fire(departures);
+    for (const address of changed) documents.refresh(toUri(address));
+    if (departures) followDepartures(documents, departures).catch((error: unknown) => report(error, log));
     this.edited.fire(changed);
     if (appended) this.wrote.fire(appended.map(({ address }) => address));
     // A failure to reveal the new row is not a failure of the edit.

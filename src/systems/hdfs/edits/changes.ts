@@ -203,7 +203,7 @@ export async function changeEach<T extends { readonly target: Target }>(
   progress: (step: EditStep) => void,
   changes: readonly T[],
   { doing, left }: EachWords,
-  change: (one: T) => Promise<void>,
+  change: (one: T, tally: Tally) => Promise<void>,
 ): Promise<Tally> {
   const tally = new Tally();
   await tally.each(
@@ -211,7 +211,7 @@ export async function changeEach<T extends { readonly target: Target }>(
     context.signal,
     async (one, index) => {
       progress({ text: doing(showPath(one.target.path)), fraction: index / changes.length });
-      await change(one);
+      await change(one, tally);
     },
     (error, { target }) => asFailure(error, target.path),
     (rest) => left(count(rest.length), count(changes.length)),

@@ -148,7 +148,7 @@ const deleteAll =
     const mover = new TrashMover(context);
     const moved: Path[] = [];
     const busy: Deletion[] = [];
-    const tally = await changeEach(context, progress, deletions, DELETING, async (one) => {
+    const tally = await changeEach(context, progress, deletions, DELETING, async (one, counts) => {
       const { target, trashPath, open, shown } = one;
       const { path } = target;
       const offerAnyway = (error: unknown): never => {
@@ -190,6 +190,7 @@ const deleteAll =
         if (!(await remove(context, path)))
           throw new Failure({ code: "changed", what: text("{0} had already been deleted.", showPath(path)) });
       }
+      counts.depart({ from: target.address });
     });
     await journal.close();
     const outcome = tally.outcome([

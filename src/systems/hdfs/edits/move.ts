@@ -113,11 +113,12 @@ export const moving: HdfsEditKind = {
       async run(now, progress, copy, accepted) {
         const journal = new ChangeJournal(copy);
         await journal.note(moves.map(({ target, to }) => toNote(target.path, target.status, to)));
-        const tally = await changeEach(now, progress, moves, MOVING, async ({ target, to }) => {
+        const tally = await changeEach(now, progress, moves, MOVING, async ({ target, to }, counts) => {
           await assertNoWriter(now, target, accepted);
           await journal.make(target.path, () =>
             rename(now, target.path, to, { check: () => assertSameOrGrown(now, target, open) }),
           );
+          counts.depart({ from: target.address, to: child({ ...target.address, path: [] }, ...to) });
         });
         await journal.close();
         const first = moves[0]?.target.address;
@@ -181,7 +182,9 @@ export const renaming: HdfsEditKind = {
           if (isFailure(error) && error.unconfirmed) return { ...NO_OUTCOME, failed: [error], changed: [parent] };
           throw error;
         }
-        return allDone(text("Renamed {0} to {1}.", showPath(from), showPath(to)), [parent], child(parent, name));
+        const renamed = child(parent, name);
+        const outcome = allDone(text("Renamed {0} to {1}.", showPath(from), showPath(to)), [parent], renamed);
+        return { ...outcome, departures: [{ from: target.address, to: renamed }] };
       },
     };
   },

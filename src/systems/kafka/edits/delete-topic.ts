@@ -181,6 +181,7 @@ async function deleteAll(
         );
       await deleteOne(context, topic, shown?.extents);
       deleted.push(topic.name);
+      tally.depart({ from: addressIn(context, "topics", topic.name) });
     },
     (error, topic) => {
       if (!isFailure(error)) throw error;

@@ -76,7 +76,9 @@ export const renaming: RedisEditKind = {
           ? text("Renamed {0} to {1}, and replaced the earlier {1}.", was, will)
           : text("Renamed {0} to {1}.", was, will);
         const outcome = keyChanged(context, source, done);
-        return { ...outcome, changed: changedBy(context, database, [key, to]), reveal: child(database, to) };
+        const reveal = child(database, to);
+        const departures = [{ from: child(database, key), to: reveal }];
+        return { ...outcome, changed: changedBy(context, database, [key, to]), departures, reveal };
       },
     };
   },

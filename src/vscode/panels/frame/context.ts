@@ -27,6 +27,7 @@ export interface FeatureHost {
     | "reviewUndo"
     | "runPlan"
     | "applyConfirmed"
+    | "onDidDepart"
     | "onDidEdit"
     | "onDidWrite"
   >;

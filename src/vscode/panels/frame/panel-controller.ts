@@ -175,6 +175,12 @@ export class PanelController<S> {
     if (hasNews) this.rewriteTable();
   }
 
+  /** Drops the rows of a place that has lost items, and reads it again. */
+  startAfresh(place: Address): void {
+    if (this.subscription?.startAfresh) this.subscription.startAfresh(place);
+    else this.subscription?.refresh();
+  }
+
   showWritten(records: readonly Address[]): void {
     this.subscription?.showWritten?.(records);
   }
@@ -518,7 +524,8 @@ export class PanelController<S> {
     const offered = intervals(reader, this.choices.intervalMs);
     const profiles = this.host.listChips?.();
     const heading = { ...parts.heading, ...(profiles && { profiles }) };
-    if (heading.primary && this.host.isWritingLikely?.() === false) heading.primary = { ...heading.primary, isPrimary: false };
+    if (heading.primary && this.host.isWritingLikely?.() === false)
+      heading.primary = { ...heading.primary, isPrimary: false };
     if (this.host.compareWith)
       heading.menu = [{ ...COMPARE_WITH, label: render(COMPARE_WITH.label, reader) }, ...(heading.menu ?? [])];
     const { news } = this.serverEvents;

@@ -1,7 +1,16 @@
 import { commands, type Disposable, type Tab, TabInputWebview, ViewColumn, type WebviewPanel, window } from "vscode";
 import { getOutage } from "../../../connections/connection-state";
 import { describeNotRunning, explainNotRunning } from "../../../connections/outage";
-import { type Address, connectionAddress, formatAddress, parseAddress, shownPath } from "../../../core/address";
+import {
+  type Address,
+  connectionAddress,
+  containsAddress,
+  formatAddress,
+  parseAddress,
+  shownPath,
+} from "../../../core/address";
+import type { Departure } from "../../../core/contract/edit";
+import { findDestination } from "../../../core/edits/departures";
 import { notePageInUtc } from "../../../core/input/shown-zones";
 import { features } from "../../../features/features";
 import { connectionLabel, findSystem, labelPath, offering } from "../../../systems/index";
@@ -35,6 +44,14 @@ import { deliverTable } from "./values/deliver-table";
 
 type PanelsContext = ItemContext & Pick<FeatureContext, "report">;
 
+const movePlace =
+  (departures: readonly Departure[]) =>
+  (place: string): string => {
+    const address = parseAddress(place);
+    const to = address && findDestination(departures, address);
+    return to ? formatAddress(to) : place;
+  };
+
 interface OpenPanel<S> {
   readonly address: Address;
   readonly tab: PanelTab;
@@ -64,7 +81,9 @@ export class Panels<S> implements Disposable {
     private readonly preview?: Preview,
   ) {
     const { profiles, observer } = context.services;
+    const departing = context.editor.onDidDepart((departures) => this.follow(departures));
     this.stopListening = [
+      () => departing.dispose(),
       profiles.onDidChange(() => {
         for (const { conversation } of this.open.values()) conversation.updateProfile();
       }),
@@ -85,6 +104,24 @@ export class Panels<S> implements Disposable {
     return [...this.open.values()].filter(
       ({ address }) => address.profile === profile && [connection, ""].includes(address.connection),
     );
+  }
+
+  /** The page of a renamed item keeps its tab and choices. One that has lost its items reads again. */
+  private follow(departures: readonly Departure[]): void {
+    for (const { address, tab, conversation } of [...this.open.values()]) {
+      const to = findDestination(departures, address);
+      if (!to) {
+        const left = departures.find(({ from }) => containsAddress(from, address));
+        if (left) conversation.startAfresh(left.from);
+      } else if (this.open.has(formatAddress(to))) tab.panel.dispose();
+      else {
+        const { chosen } = conversation;
+        const search = chosen.search && { ...chosen.search, places: chosen.search.places.map(movePlace(departures)) };
+        if (this.createGrid) carryView(findView(toUri(address)), toUri(to));
+        this.take(tab, to, { ...chosen, search });
+        tab.wake();
+      }
+    }
   }
 
   /** Lets the open pages show the records that an edit has written. */

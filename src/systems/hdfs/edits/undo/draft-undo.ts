@@ -122,6 +122,11 @@ export async function draftUndo(
             // An open editor must show the earlier content.
             if (change.kind === "save" || change.kind === "upload") tally.change(addressOf(path));
             await current.run(copy, accepted);
+            if (current.removes)
+              tally.depart({
+                from: addressOf(current.removes.path),
+                to: change.kind === "move" ? addressOf(path) : undefined,
+              });
             if (change.kind === first.change.kind) undone++;
           }
           finished.push(change.path);

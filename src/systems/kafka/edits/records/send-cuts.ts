@@ -54,6 +54,7 @@ export async function sendCuts(
       ),
   );
   tally.change(addressIn(context, "topics", name));
+  tally.depart({ from: addressIn(context, "topics", name) });
   for (const { partition } of cuts) tally.change(addressIn(context, "topics", name, String(partition)));
   const summary = text(
     "Deleted up to {0} of {1}, in {2}.",
