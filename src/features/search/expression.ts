@@ -9,7 +9,7 @@ import {
 } from "../../core/expression/grammar";
 import { scanLexemes } from "../../core/expression/lexemes";
 import { Failure } from "../../core/failure";
-import { isRelativeTime } from "../../core/input/moment";
+import { addYear, isRelativeTime, lacksYear } from "../../core/input/moment";
 import { halfWidth } from "../../core/input/punctuation";
 import { parseTime, readTypedTime, type TimeZone } from "../../core/input/time";
 import { count, type Text, text } from "../../core/text";
@@ -19,6 +19,7 @@ import { equalsByValue, toComparedField } from "./compared-field";
 import { COMPARISONS, equals, exists, hasType } from "./comparison";
 import { allOf, anyOf, type Condition, not } from "./condition";
 import { parseField } from "./fields";
+import { joinSpacedTimes } from "./spaced-times";
 import { adviseOnError } from "./syntax-advice";
 import { EXPECTED_OPERATOR, readToken, syntaxError, type Token, withAdvice } from "./tokens";
 
@@ -41,7 +42,7 @@ const EXPECTATIONS: Readonly<Record<GrammarError["expected"], Text>> = {
  */
 export function parseExpression(input: string, zone?: TimeZone, resolve = parseField): Condition {
   checkExpressionLength(input);
-  const tokens = scanLexemes(input).map((lexeme) => readToken(lexeme, input));
+  const tokens = joinSpacedTimes(scanLexemes(input)).map((lexeme) => readToken(lexeme, input));
   try {
     return parseTokens(tokens, new ConditionBuilder(input, zone, resolve));
   } catch (error) {
@@ -78,8 +79,9 @@ class ConditionBuilder implements ExpressionBuilder<Token, Condition> {
     private readonly resolve: typeof parseField,
   ) {}
 
-  compare(name: Token, sign: Operator, operand: Token): Condition {
+  compare(name: Token, sign: Operator, typed: Token): Condition {
     const compare = COMPARISONS[sign];
+    const operand = sign === "contains" ? typed : this.completeYear(name.text, typed);
     // `100 < amount` would ask for item 100 of a list.
     if (/[<>]/.test(sign) && name.is === "word" && isNumber(name.text) && /^\p{L}/u.test(this.input.charAt(operand.at)))
       throw this.failure(text("the field must come before the value"), name);
@@ -110,6 +112,19 @@ class ConditionBuilder implements ExpressionBuilder<Token, Condition> {
     return hasType(toComparedField(this.resolve(name.text), "", false, true), type);
   }
 
+  private isRecordTime(path: string): boolean {
+    return path === "time" && this.resolve === parseField;
+  }
+
+  /** Only a record's own time is shown without its year. In any other field, such a value in quotes is a text. */
+  private completeYear(path: string, operand: Token): Token {
+    if (!lacksYear(operand.text)) return operand;
+    const whole = addYear(operand.text, this.zone, Date.now());
+    if (this.isRecordTime(path)) return { is: "text", text: whole, at: operand.at };
+    if (!/\d/.test(halfWidth(this.input.charAt(operand.at)))) return operand;
+    throw this.failure(text("this time needs its year, as in {0}. Put a text in quotes", whole), operand);
+  }
+
   private checkOperand(path: string, sign: string, operand: Token): void {
     const isOrder = /[<>]/.test(sign);
     const isWord = operand.is === "word";
@@ -121,7 +136,7 @@ class ConditionBuilder implements ExpressionBuilder<Token, Condition> {
     if (sign === "contains" || operand.text.startsWith("ISODate(")) return;
     if ((isOrder || isWord) && GROUPED_NUMBER.test(halfWidth(operand.text)))
       throw this.failure(text("a comma in a number is ambiguous. Write 1000 or 1.5"), operand);
-    const isRecordTime = path === "time" && this.resolve === parseField;
+    const isRecordTime = this.isRecordTime(path);
     const isTime = isRecordTime ? !/^null$/i.test(operand.text) : isOrder && readTypedTime(operand.text);
     const time = isTime && parseTime(isOrder ? completeTime(operand.text) : operand.text, this.zone);
     if (typeof time !== "object") return;

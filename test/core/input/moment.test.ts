@@ -28,6 +28,13 @@ const CHANGES = [
 ] as const;
 
 describe("a typed time", () => {
+  it("is in the current year of its zone if it has none", () => {
+    const newYear = Date.parse("2026-12-31T23:30Z");
+    assert.equal(parseMoment("01-01 00:10:15", "Europe/Berlin", newYear), Date.parse("2026-12-31T23:10:15Z"));
+    assert.equal(parseMoment("01-01 00:10:15", "UTC", newYear), Date.parse("2026-01-01T00:10:15Z"));
+    assert.ok(isRelativeTime("02-29 10:00:00"));
+  });
+
   it("may be a duration ago, a day or a time of day", () => {
     for (const input of ["10m", "-10m", "10 min ago", "10 Minutes Ago", "１０分钟前"])
       assert.equal(parse(input), "03-04T17:50", input);

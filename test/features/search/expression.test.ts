@@ -253,3 +253,26 @@ describe("a condition on what cannot be read", () => {
     await assertAll("match", [{ key: "a\\tb" }, { key: "a\tb" }], itemOf({ key: "a\tb" }));
   });
 });
+
+describe("a time with spaces in a condition", () => {
+  it("needs no quotes", async () => {
+    await assertAll("match", [
+      "time > 2027-05-06 18:14",
+      "time = 2027-05-06 18:15:00.000",
+      "(time>=2027-05-06 10:15 UTC) and time < 2027-05-06 18:16 and fare = 2400",
+      "time < May 6, 2027, 6:16:00 PM or fare = 1",
+      "naive = 2027-05-06 18:15:00",
+      "time > 2027-05-05 and fare = 2400",
+    ]);
+    await assertAll("no match", ["time > 2027-05-06 18:16", "time < 2027-05-06 12:14 +02:00"]);
+    assert.throws(() => compileFilter({ expression: "time > 2027-02-30 10:00" }), /not a valid date/);
+  });
+
+  it("is in this year if it is pasted from a narrow column", async () => {
+    const year = new Date(Date.now() + 8 * 3_600_000).getUTCFullYear();
+    const item = itemOf({ value: '{"at":"05-06 18:15:00"}', facts: { time: `${year}-05-06T10:15:00.000Z` } });
+    await assertAll("match", ["time = 05-06 18:15:00", 'time >= "05-06 18:15:00"', 'at = "05-06 18:15:00"'], item);
+    await assertAll("no match", ["time > 05-06 18:15:01"], item);
+    assert.throws(() => compileFilter({ expression: "at > 05-06 18:15:00" }), /needs its year/);
+  });
+});

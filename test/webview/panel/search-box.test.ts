@@ -89,11 +89,15 @@ describe("what is typed into a search box", () => {
   });
 
   it("is a condition with advice if a value lacks its quotes", () => {
-    for (const typed of ["city = New York", "time > 2026-03-04 10:30", "(a=1 or city=New York)"]) {
+    for (const typed of ["city = New York", "time > 2026-03-04 at noon", "(a=1 or city=New York)"]) {
       assertMeaning(typed, "condition");
       assert.throws(() => parseExpression(typed), /Put a value with spaces in quotes/);
       assert.throws(() => rowFilter(typed, table), /Put a value with spaces in quotes/);
     }
+  });
+
+  it("is a condition if a time has spaces but no quotes", () => {
+    assertMeaning("time > 2026-03-04 10:30", "condition");
   });
 
   it("is a condition if it is too long or computes a value, so that the error is shown", () => {

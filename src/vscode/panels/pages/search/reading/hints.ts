@@ -2,7 +2,7 @@ import type { Text } from "../../../../../core/text";
 import { explainKeyCondition, explainKeyFields } from "../../../../../features/search/key-field-hints";
 import type { SearchPlan } from "../../../../../features/search/running-search";
 import { explainWildcards } from "../../../../../features/search/wildcards";
-import { buildRangeHint } from "../../../../../observer/search/ranges";
+import { buildRangeHint, explainEmptyRange } from "../../../../../observer/search/ranges";
 import type { Sessions } from "../../../../../observer/sessions";
 import type { Query } from "../../../../../webview/panel/protocol/search";
 import { findSearchOffer, findUnit } from "../../../frame/place-offer";
@@ -18,6 +18,9 @@ export function findHint(
   isSearching: boolean,
 ): Text | undefined {
   const isEmpty = !isSearching && !hits.length && !count?.listed?.total;
+  // A live page never ends by itself, and an empty range is known from the start.
+  const emptyRange = hits.length || count?.listed?.total ? undefined : explainEmptyRange(plan);
+  if (emptyRange) return emptyRange;
   const hasKeys = places.some(({ address }) => findUnit(sessions, [address]) === "keys");
   const tested = isEmpty && hasKeys ? explainKeyCondition(query.conditions.join(" ")) : undefined;
   const counted = hasKeys && count?.listed ? explainKeyFields(listEmptyFields(count)) : undefined;
