@@ -1,4 +1,5 @@
 import type { Address } from "../address";
+import type { Text } from "../text";
 import type { EditPlan } from "./edit";
 import type { ImportOptions } from "./transfer";
 
@@ -18,6 +19,13 @@ export interface SourceTree {
   readonly directories: (readonly string[])[];
   /** The links, sockets and devices that were skipped. */
   readonly leftOut: string[];
+  /** The files and folders that were skipped because the target does not allow their names. */
+  readonly misnamed?: Misnamed[];
+}
+
+export interface Misnamed {
+  readonly source: string;
+  readonly why: Text;
 }
 
 export interface SourceFile {

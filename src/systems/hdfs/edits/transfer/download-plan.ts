@@ -6,7 +6,7 @@ import { size, text, verbatim } from "../../../../core/text";
 import { Lister } from "../../client/listing";
 import { type FileStatus, type Path, showPath } from "../../client/path";
 import type { HdfsEditContext, Target } from "../changes";
-import { assertNotTooMany, kindAt, localNames, notAFile, notAFolder, onDisk } from "./local-files";
+import { assertNotTooMany, findNamingPlatform, kindAt, localNames, notAFile, notAFolder, onDisk } from "./local-files";
 
 export interface DownloadFile {
   readonly path: Path;
@@ -65,7 +65,13 @@ async function add(
 ): Promise<void> {
   const kept = entries.filter(({ status }) => status.type !== "symlink");
   for (const { path, status } of entries) if (status.type === "symlink") plan.leftOut.push(path);
-  const names = chosen === undefined ? localNames(kept.map(({ name }) => name)) : [chosen];
+  const names =
+    chosen === undefined
+      ? localNames(
+          kept.map(({ name }) => name),
+          await findNamingPlatform(folder),
+        )
+      : [chosen];
   for (const [index, { path, status, name }] of kept.entries()) {
     const local = [...into, names[index] ?? ""];
     if (chosen === undefined && names[index] !== name) plan.renamed.push({ path, local });

@@ -144,8 +144,8 @@ function listWarnings({ renamed, leftOut, closed }: DownloadPlan): readonly Text
       ? [
           plural(
             renamed.length,
-            "Changes 1 name that is not valid on this machine.",
-            "Changes {0} names that are not valid on this machine.",
+            "Changes 1 name that this disk cannot store, or that has control characters.",
+            "Changes {0} names that this disk cannot store, or that have control characters.",
           ),
         ]
       : []),

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { constants } from "node:fs";
-import { type FileHandle, link, lstat, mkdir, open, realpath, rename, unlink } from "node:fs/promises";
+import { type FileHandle, link, lstat, mkdir, open, realpath, rename, statfs, unlink } from "node:fs/promises";
 import { basename, dirname, join, relative, sep } from "node:path";
 import { errorMessage, Failure, type FailureParts, isFailure } from "../../../../core/failure";
 import { count, text, verbatim } from "../../../../core/text";
@@ -145,22 +145,37 @@ const MAX_NAME_BYTES = 255;
 const DEVICE = /^(con|prn|aux|nul|com[0-9¹²³]|lpt[0-9¹²³]|conin\$|conout\$|clock\$)(?=\.|$)/i;
 
 // Characters that could lead to another folder, or make a name look like another one.
-const NEVER = /[/\\\p{Cc}\u061c\u200e\u200f\u2028\u2029\u202a-\u202e\u2066-\u2069]/gu;
-const NOT_ON_WINDOWS = /[<>:"|?*]/g;
+const NEVER = /[/\p{Cc}\u061c\u200e\u200f\u2028\u2029\u202a-\u202e\u2066-\u2069]/gu;
+const NOT_ON_WINDOWS = /[<>:"|?*\\]/g;
+
+/** The types that Linux reports for FAT, exFAT, NTFS (two drivers), SMB (two versions), and 9P, which has WSL's drives. */
+const WINDOWS_DISKS = new Set([0x4d44, 0x2011bab0, 0x5346544e, 0x7366746e, 0xff534d42, 0xfe534d42, 0x01021997]);
+
+/** The platform whose rules for names apply in a folder. */
+export async function findNamingPlatform(folder: string): Promise<NodeJS.Platform> {
+  if (process.platform !== "linux") return process.platform;
+  const { type } = await statfs(folder).catch(onDisk(folder));
+  return WINDOWS_DISKS.has(type) ? "win32" : "linux";
+}
 
 /** A safe local name for a file of HDFS. */
 export function localName(name: string, platform: NodeJS.Platform = process.platform): string {
   // First of all, since a server may send a name of a megabyte, and the checks below look at each possible end.
   let safe = clipBytes(name.toWellFormed().replace(NEVER, "_"), MAX_NAME_BYTES);
-  if (platform === "win32") safe = safe.replace(NOT_ON_WINDOWS, "_");
-  safe = safe.replace(/[. ]+$/, (end) => "_".repeat(end.length)).replace(DEVICE, "$1_");
+  const blank = (part: string) => "_".repeat(part.length);
+  safe =
+    platform === "win32"
+      ? safe
+          .replace(NOT_ON_WINDOWS, "_")
+          .replace(/[. ]+$/, blank)
+          .replace(DEVICE, "$1_")
+      : safe.replace(/^\.\.?$/, blank);
   return clipBytes(safe, MAX_NAME_BYTES) || "_";
 }
 
-/**
- * Safe local names for the entries of one directory. They differ even on disks that ignore case or the form of accents.
- */
-export function localNames(names: readonly string[], platform?: NodeJS.Platform): readonly string[] {
+/** Safe local names for the entries of one directory. Outside Linux, case and the form of accents tell no names apart. */
+export function localNames(names: readonly string[], platform: NodeJS.Platform = process.platform): readonly string[] {
+  const key = (name: string) => (platform === "linux" ? name : name.normalize("NFC").toLowerCase());
   const taken = new Set<string>();
   const numbers = new Map<string, number>();
   // Names that need no change always keep theirs.
@@ -169,15 +184,14 @@ export function localNames(names: readonly string[], platform?: NodeJS.Platform)
   for (const pass of [true, false]) {
     for (const [index, want] of wanted.entries()) {
       if ((want === names[index]) !== pass) continue;
-      result[index] = free(want, taken, numbers);
+      result[index] = free(want, key, taken, numbers);
     }
   }
   return result;
 }
 
 /** @param numbers the last number used for each name, so that 100,000 equal names are not counted from 2 each time */
-function free(want: string, taken: Set<string>, numbers: Map<string, number>): string {
-  const key = (name: string) => name.normalize("NFC").toLowerCase();
+function free(want: string, key: (name: string) => string, taken: Set<string>, numbers: Map<string, number>): string {
   let name = want;
   let number = numbers.get(key(want)) ?? 1;
   while (taken.has(key(name))) name = numbered(want, ++number);

@@ -1,6 +1,6 @@
 import { lstat, readdir, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
-import type { SourceFile, SourceTree } from "../../../../core/contract/file-copy";
+import type { Misnamed, SourceFile, SourceTree } from "../../../../core/contract/file-copy";
 import { Failure } from "../../../../core/failure";
 import { text, verbatim } from "../../../../core/text";
 import { invalid } from "../../../kit/edits";
@@ -31,6 +31,7 @@ export interface UploadPlan {
   readonly missing: readonly Path[];
   readonly trash: Trash;
   readonly leftOut: readonly string[];
+  readonly misnamed: readonly Misnamed[];
   readonly bytes: number;
   /** names of the entries directly below the target directory */
   readonly tops: readonly string[];
@@ -81,40 +82,46 @@ export async function planUpload(
     missing,
     trash,
     leftOut: tree.leftOut,
+    misnamed: tree.misnamed ?? [],
     bytes: files.reduce((sum, { size }) => sum + size, 0),
     tops: [...new Set([...tree.directories, ...tree.files.map(({ to }) => to)].map(([top = ""]) => top))],
   };
 }
 
-/** Lists the chosen files, and folders with their content. */
+type LocalTree = Required<SourceTree>;
+
+/** Lists the chosen files, and folders with their content. Rejects if HDFS allows the name of none that was chosen. */
 export async function readLocal(chosen: readonly string[], signal: AbortSignal): Promise<SourceTree> {
-  const tree: SourceTree = { files: [], directories: [], leftOut: [] };
+  const tree: LocalTree = { files: [], directories: [], leftOut: [], misnamed: [] };
   const seen = new Set<string>();
   for (const source of chosen) {
     const name = basename(source);
     if (seen.has(name)) throw invalid(text("Two of the selected files are named “{0}”.", name));
     seen.add(name);
+    if (!admit(source, tree)) continue;
     try {
       // A chosen link is followed; links inside folders are not.
       const status = await stat(source);
-      if (status.isDirectory()) await readFolder(source, [good(name, source)], tree, signal);
-      else if (status.isFile()) tree.files.push(toSourceFile(source, [good(name, source)], status.size));
+      if (status.isDirectory()) await readFolder(source, [name], tree, signal);
+      else if (status.isFile()) tree.files.push(toSourceFile(source, [name], status.size));
       else tree.leftOut.push(source);
     } catch (error) {
       throw diskFailure(error, source);
     }
   }
+  const [misnamed] = tree.misnamed;
+  if (misnamed && !tree.files.length && !tree.directories.length) throw nothingAllowed(misnamed);
   return tree;
 }
 
-async function readFolder(folder: string, to: Path, tree: SourceTree, signal: AbortSignal): Promise<void> {
+async function readFolder(folder: string, to: Path, tree: LocalTree, signal: AbortSignal): Promise<void> {
   signal.throwIfAborted();
   tree.directories.push(to);
   for (const entry of await readdir(folder, { withFileTypes: true }).catch(onDisk(folder))) {
     const source = join(folder, entry.name);
-    if (entry.isDirectory()) await readFolder(source, [...to, good(entry.name, source)], tree, signal);
-    else if (entry.isFile())
-      tree.files.push(toSourceFile(source, [...to, good(entry.name, source)], (await lstat(source)).size));
+    if (!admit(source, tree)) continue;
+    if (entry.isDirectory()) await readFolder(source, [...to, entry.name], tree, signal);
+    else if (entry.isFile()) tree.files.push(toSourceFile(source, [...to, entry.name], (await lstat(source)).size));
     else tree.leftOut.push(source);
     assertNotTooMany(tree.files.length + tree.directories.length);
   }
@@ -127,13 +134,17 @@ const toSourceFile = (source: string, to: Path, size: number): SourceFile => ({
   open: () => openLocalFile(source),
 });
 
-function good(name: string, source: string): string {
-  const problem = nameProblem(name);
-  if (!problem) return name;
-  throw new Failure({
+/** Whether HDFS allows the name of a file or folder. If not, it is noted in the tree. */
+function admit(source: string, tree: LocalTree): boolean {
+  const why = nameProblem(basename(source));
+  if (why) tree.misnamed.push({ source, why });
+  return !why;
+}
+
+const nothingAllowed = ({ source, why }: Misnamed): Failure =>
+  new Failure({
     code: "invalid",
     what: text("HDFS does not allow the name of {0}.", verbatim(source)),
-    why: problem,
+    why,
     fix: text("Rename it, or leave it out. Nothing was sent."),
   });
-}

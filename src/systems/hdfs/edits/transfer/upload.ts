@@ -123,7 +123,7 @@ export async function draftUpload(
       ...(await uploadSideEffects(context, plan.replaced)),
     ],
     writes: [],
-    warnings: [...(await checkSpaceQuota(context, target, plan)), ...skippedText(plan.leftOut)],
+    warnings: [...(await checkSpaceQuota(context, target, plan)), ...describeSkipped(plan)],
     detail: [...(destroys.kind === "known" && destroys.statedBy ? destroys.what : []), ...formatDetail(plan)],
     button: plan.replaced.length ? text("Upload and Replace") : text("Upload"),
     review: reviewList(words.review, lines),
@@ -165,7 +165,7 @@ export async function draftUpload(
       const [top] = plan.tops;
       const reveal = top && plan.tops.length === 1 ? child(target.address, top) : target.address;
       const checked = describeChecks(compared, tally.succeeded);
-      tally.warn(...checked.warnings, ...skippedText(plan.leftOut));
+      tally.warn(...checked.warnings, ...describeSkipped(plan));
       return tally.outcome([...doneWords(plan, tally.succeeded, made, shown, words), ...checked.done], reveal);
     },
   };
@@ -199,12 +199,13 @@ function formatDetail({ files, missing }: UploadPlan): readonly Text[] {
   ];
 }
 
-function formatReview({ files, replaced, leftOut }: UploadPlan): readonly string[] {
+function formatReview({ files, replaced, leftOut, misnamed }: UploadPlan): readonly string[] {
+  const skipped = [...misnamed.map(({ source }) => source), ...leftOut];
   const again = replaced.map(({ to, replaces }) => `${showPath(to)} (${replaces?.length ?? 0n} bytes)`);
   return [
     ...(files.length > 1 ? files.map(({ source, to }) => `${source} → ${showPath(to)}`) : []),
     ...(files.length > 1 && again.length ? ["", ...again.map((line) => `× ${line}`)] : []),
-    ...(leftOut.length ? ["", ...leftOut.map((source) => `– ${source}`)] : []),
+    ...(skipped.length ? ["", ...skipped.map((source) => `– ${source}`)] : []),
   ];
 }
 
@@ -271,7 +272,22 @@ async function makeMissing(
   return { count: made, blocked };
 }
 
-const skippedText = (paths: readonly string[]): readonly Text[] =>
-  paths.length
-    ? [plural(paths.length, "1 link or special file is left out.", "{0} links or special files are left out.")]
-    : [];
+function describeSkipped({ leftOut, misnamed }: UploadPlan): readonly Text[] {
+  const [first] = misnamed;
+  return [
+    ...(first
+      ? [
+          plural(
+            misnamed.length,
+            "{1} is left out because of its name: {2}.",
+            "{0} files or folders are left out because of their names, such as {1}: {2}.",
+            verbatim(first.source),
+            first.why,
+          ),
+        ]
+      : []),
+    ...(leftOut.length
+      ? [plural(leftOut.length, "1 link or special file is left out.", "{0} links or special files are left out.")]
+      : []),
+  ];
+}

@@ -21,6 +21,11 @@ describe("the name of a download", () => {
       "-rf",
       "CONfig",
       "a..b",
+      "CON",
+      "nul.txt",
+      "end. .",
+      "...",
+      "..\\x",
     ])
       assert.equal(localName(name, "linux"), name);
   });
@@ -29,12 +34,12 @@ describe("the name of a download", () => {
     assert.equal(localName("..", "linux"), "__");
     assert.equal(localName(".", "linux"), "_");
     assert.equal(localName("../../etc/passwd", "linux"), ".._.._etc_passwd");
-    assert.equal(localName("..\\x", "linux"), ".._x");
+    assert.equal(localName("..\\x", "win32"), ".._x");
     assert.equal(localName("a\nb\u0000c\u202etxt", "linux"), "a_b_c_txt");
-    assert.equal(localName("CON", "linux"), "CON_");
-    assert.equal(localName("nul.txt", "linux"), "nul_.txt");
-    assert.equal(localName("COM1.tar.gz", "linux"), "COM1_.tar.gz");
-    assert.equal(localName("end. .", "linux"), "end___");
+    assert.equal(localName("CON", "win32"), "CON_");
+    assert.equal(localName("nul.txt", "win32"), "nul_.txt");
+    assert.equal(localName("COM1.tar.gz", "win32"), "COM1_.tar.gz");
+    assert.equal(localName("end. .", "win32"), "end___");
     assert.equal(localName("a:b?c*", "win32"), "a_b_c_");
     assert.equal(localName("a?c*", "linux"), "a?c*");
     assert.equal(localName("", "linux"), "_");
@@ -54,14 +59,19 @@ describe("the name of a download", () => {
     );
   });
 
+  it("stays on Linux beside one that differs only in case or in the form of an accent", () => {
+    const names = ["A.txt", "a.txt", "\u00e9", "e\u0301"];
+    assert.deepEqual(localNames(names, "linux"), names);
+  });
+
   it("differs from the others' also where case and accents do not count, and a good name keeps its own", async () => {
-    assert.deepEqual(localNames(["A.txt", "a.txt", "a.TXT"], "linux"), ["A.txt", "a (2).txt", "a (3).TXT"]);
-    assert.deepEqual(localNames(["\u00e9", "e\u0301"], "linux"), ["\u00e9", "e\u0301 (2)"]);
-    assert.deepEqual(localNames(["a\\b", "a_b"], "linux"), ["a_b (2)", "a_b"]);
-    assert.deepEqual(localNames([".x", ".X"], "linux"), [".x", ".X (2)"]);
+    assert.deepEqual(localNames(["A.txt", "a.txt", "a.TXT"], "darwin"), ["A.txt", "a (2).txt", "a (3).TXT"]);
+    assert.deepEqual(localNames(["\u00e9", "e\u0301"], "darwin"), ["\u00e9", "e\u0301 (2)"]);
+    assert.deepEqual(localNames(["a\\b", "a_b"], "win32"), ["a_b (2)", "a_b"]);
+    assert.deepEqual(localNames([".x", ".X"], "win32"), [".x", ".X (2)"]);
     await fc.assert(
       fc.property(fc.array(fc.string({ unit: "binary", maxLength: 260 })), (names) => {
-        const local = localNames(names, "linux");
+        const local = localNames(names, "darwin");
         assert.equal(local.length, names.length);
         assert.equal(new Set(local.map((name) => name.normalize("NFC").toLowerCase())).size, names.length);
         for (const name of local) assert.ok(Buffer.byteLength(name) <= 255);

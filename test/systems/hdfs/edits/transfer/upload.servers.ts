@@ -182,10 +182,13 @@ describe("uploading to a real HDFS", () => {
     withFolder(async (folder) => {
       await mkdir(join(folder, "bad"));
       await writeFile(join(folder, "bad", "a:b"), "");
-      await assert.rejects(editor.plan("uploadFolder", at(TOP), { folder: join(folder, "bad") }), (error: Error) => {
+      await assert.rejects(editor.plan("upload", at(TOP), { files: [join(folder, "bad", "a:b")] }), (error: Error) => {
         assert.match(error.message, /does not allow the name of .*a:b.*does not allow colons/);
         return hasCode(error, "invalid");
       });
+      await writeFile(join(folder, "bad", "good"), "");
+      const rest = await editor.plan("uploadFolder", at(TOP), { folder: join(folder, "bad") });
+      assert.match(planned(rest), /a:b is left out because of its name: HDFS does not allow colons/);
       await assert.rejects(editor.plan("upload", at(TOP), { files: [join(folder, "missing")] }), { code: "notFound" });
       await files.mkdir(TOP, "dir");
       await writeFile(join(folder, "dir"), "");
