@@ -29,7 +29,7 @@ export function lockFrame(
         grow: 2,
         minWidth: 146,
         fitsUpTo: 240,
-        priority: 3,
+        priority: 4,
         narrow: { minWidth: 130 },
       }),
       {
@@ -39,16 +39,16 @@ export function lockFrame(
           150,
           text("A lower bound for how long its holder has held it. Open a row to see how it is known."),
         ),
-        priority: 1,
+        priority: 3,
         narrow: { minWidth: 110 },
       },
-      { ...write.figures("ttl", text("Time to Live"), 100, text("Counts down between two samples.")), priority: 1 },
+      { ...write.figures("ttl", text("Time to Live"), 100, text("Counts down between two samples.")), priority: 3 },
       write.column("database", text("Database"), { minWidth: 80, optional: true, essential }),
       write.column("holder", text("Holder"), {
         help: text("The holder, as identified by the lock's library."),
         grow: 4,
         minWidth: 140,
-        priority: 2,
+        priority: 1,
         narrow: { minWidth: 100 },
       }),
       write.column("type", text("Type"), {
@@ -62,12 +62,17 @@ export function lockFrame(
         80,
         text("Masters that agree on the holder, out of all masters in the profile."),
       ),
-      write.optionalFigures(
-        "waiters",
-        text("Waiters"),
-        80,
-        text("Clients waiting for the lock, if the library records them; otherwise unknown."),
-      ),
+      {
+        ...write.optionalFigures(
+          "waiters",
+          text("Waiters"),
+          80,
+          offer
+            ? text("Clients waiting for the lock. Unless its library stores them, only a recording sees them.")
+            : text("Clients waiting for the lock, if the library records them; otherwise unknown."),
+        ),
+        priority: 2,
+      },
       write.optionalFigures(
         "fencing",
         text("Fencing Token"),

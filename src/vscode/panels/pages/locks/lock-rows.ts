@@ -27,6 +27,7 @@ import {
   writeRows,
 } from "../../frame/table-writer";
 import { findingWord, isRecorded, needsAttention, selectFindings } from "./lock-findings";
+import { RECORD } from "./lock-page";
 
 /** Number of holders that a cell names. */
 const MAX_NAMED_HOLDERS = 2;
@@ -123,7 +124,6 @@ export function lockRow(
 ): Row {
   const write = new TableWriter(reader);
   const { state, fencing } = lock;
-  const waiters = getKnownWaiters(lock);
   const { bug, ...word } = rowWord(lock, snapshot.findings ?? []);
   const database = databaseName(lock, snapshot);
   return {
@@ -140,7 +140,7 @@ export function lockRow(
         title: closely && lock.recognised,
       }),
       masters: mastersCell(lock, write),
-      waiters: write.figure(waitersText({ waiters }), waiters === "unknown" ? undefined : waiters.count),
+      waiters: waitersCell(lock, write, closely?.actions.includes(RECORD) ?? false),
       fencing: fencing === undefined ? write.muted() : { text: fencing, sort: fencing },
     },
     search: listHolders(lock)
@@ -160,6 +160,13 @@ export function lockRow(
     },
     actions: closely?.actions ?? [],
   };
+}
+
+function waitersCell(lock: LockStatus, write: TableWriter, canRecord: boolean): Cell {
+  const waiters = getKnownWaiters(lock);
+  const cell = write.figure(waitersText({ waiters }), waiters === "unknown" ? undefined : waiters.count);
+  if (waiters !== "unknown" || !canRecord) return cell;
+  return { ...cell, link: RECORD, title: write.say(text("Only a recording sees who waits. Click to record.")) };
 }
 
 function holderCell(lock: LockStatus, write: TableWriter): Cell {

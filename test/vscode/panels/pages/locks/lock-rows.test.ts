@@ -27,6 +27,16 @@ describe("a lock's row", () => {
     assert.equal(textOf(lockRow(lock("a", "free"), reader), "ttl"), "–");
   });
 
+  it("leads from unknown waiters to a recording, where there can be one", () => {
+    const findLink = (status: LockStatus, actions: string[]) => {
+      const cell = lockRow(status, reader, { actions }).cells.waiters;
+      return typeof cell === "object" && "link" in cell ? cell.link : undefined;
+    };
+    assert.equal(findLink(held("a", "x", 1), ["record"]), "record");
+    assert.equal(findLink(held("a", "x", 1), []), undefined);
+    assert.equal(findLink(held("a", "x", 1, { waiters: { count: 0, exact: true } }), ["record"]), undefined);
+  });
+
   it("never says 0 for what is not known", () => {
     assert.equal(textOf(lockRow(held("a", "x", 1), reader), "waiters"), "unknown");
     const none = held("a", "x", 1, { waiters: { count: 0, exact: true } });
@@ -132,10 +142,10 @@ describe("the table of locks", () => {
 });
 
 describe("a narrow table of locks", () => {
-  it("keeps the holder", () => {
-    assert.deepEqual(
-      columnsThatFit(lockFrame(english()).columns, 400).map(({ id }) => id),
-      ["lock", "state", "holder"],
-    );
+  it("keeps the times and the waiters, since the details have the holder", () => {
+    const listShown = (width: number) => columnsThatFit(lockFrame(english()).columns, width).map(({ id }) => id);
+    assert.deepEqual(listShown(400), ["lock", "state", "heldFor"]);
+    assert.deepEqual(listShown(540), ["lock", "state", "heldFor", "ttl", "waiters"]);
+    assert.deepEqual(listShown(640), ["lock", "state", "heldFor", "ttl", "holder", "waiters"]);
   });
 });
