@@ -435,7 +435,7 @@ describe("edits of one entry", () => {
   it("says what is lost", async () => {
     assert.match(
       planned(await editor.plan("deleteEntry", await entry("h", "b"))),
-      /field b of h\?\nDeletes one value: 2/,
+      /field “b” of h\?\nDeletes one value: 2/,
     );
     assert.match(
       planned(await editor.plan("deleteEntry", await entry("s", "one"))),

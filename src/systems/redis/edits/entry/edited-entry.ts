@@ -150,12 +150,12 @@ const otherType = (key: Buffer): Failure =>
     fix: text("Refresh, and open it again."),
   });
 
-/** "the field plan of user:42" */
+/** "the field “plan” of user:42" */
 export function entryName({ type, key, name }: Named): Text {
   const names = [shownKey(name), shownKey(key)];
-  if (type === "hash") return text("the field {0} of {1}", ...names);
+  if (type === "hash") return text("the field “{0}” of {1}", ...names);
   if (type === "list") return text("element {0} of {1}", ...names);
-  return type === "stream" ? text("the entry {0} of {1}", ...names) : text("the member {0} of {1}", ...names);
+  return type === "stream" ? text("the entry {0} of {1}", ...names) : text("the member “{0}” of {1}", ...names);
 }
 
 /** "3 fields of user:42" */
