@@ -92,7 +92,11 @@ function loginFixes({ system, connection, missing }: TestedConnection, code: Fai
   if (code !== "authentication" && code !== "denied") return [];
   const { values } = connection;
   if (usesKerberos(values)) return [];
-  const rank = ({ field }: FieldFix): number => (code === "authentication" && missing?.has(field) ? 0 : 1);
+  // A rejected login is most often a mistyped password, while missing rights are those of the user.
+  const rank = ({ field }: FieldFix): number => {
+    if (code !== "authentication") return 0;
+    return missing?.has(field) ? 0 : field === "password" ? 1 : 2;
+  };
   const isSetCommand = (name: string) => /^\w+Command$/.test(name) && values[name] !== undefined;
   return system.fields
     .filter(

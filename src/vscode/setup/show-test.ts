@@ -4,6 +4,7 @@ import type { FieldFix, Step } from "../../connections/connection-test/steps";
 import type { Connection, System } from "../../core/contract/system";
 import { hasCode, paragraph } from "../../core/failure";
 import { duration } from "../../core/text";
+import { CORRECT_LOGIN } from "../../core/wording/advice";
 import type { Interruptions } from "../access/interruptions";
 import { localize } from "../localize";
 import { copy } from "../notifications";
@@ -142,7 +143,9 @@ function stepItems(step: Step): StepItem[] {
   };
   // The details of a refused certificate usually explain why.
   const more = problem ? [problem.why ? localize(problem.why) : "", factsLine(step)].filter(Boolean) : [];
-  const fix = problem?.fix ? [sentence("lightbulb", localize(problem.fix))] : [];
+  // The login's fields are offered below, also for a connection that has no profile yet.
+  const isOffered = problem?.fix === CORRECT_LOGIN && step.fixes?.length;
+  const fix = problem?.fix && !isOffered ? [sentence("lightbulb", localize(problem.fix))] : [];
   return [head, ...more.map((line) => sentence("info", line)), ...fix];
 }
 

@@ -170,13 +170,13 @@ describe("examine", () => {
     assert.match(said(found.at(-1)), /Redis requires a password/);
   });
 
-  it("names the fields that say who we are, where a login is refused", async () => {
+  it("offers the password first, and then the user, where a login is refused", async () => {
     const port = await listen(createServer());
     const failure = new Failure({ code: "authentication", what: text("{0} refused the password.", "Redis") });
     const found = await steps(redis, { url: `redis://127.0.0.1:${port}` }, failure);
     assert.deepEqual(
       found.at(-1)?.fixes?.map(({ field }) => field),
-      ["user", "password"],
+      ["password", "user"],
     );
   });
 

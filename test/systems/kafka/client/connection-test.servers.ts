@@ -95,7 +95,7 @@ describe("the way to a real Kafka", () => {
     const steps = await tested(kafka, { brokers: [sasl], sasl: "plain", user: "alice" }, secret(wrong));
     assert.match(said(steps.at(-1)), /login/);
     assert.doesNotMatch(JSON.stringify(steps), /never-shown/);
-    assert.deepEqual(fieldsOf(steps.at(-1)), ["sasl", "user", "password", "token"]);
+    assert.deepEqual(fieldsOf(steps.at(-1)), ["password", "sasl", "user", "token"]);
   });
 
   it("tells TLS from its absence, both ways", async () => {

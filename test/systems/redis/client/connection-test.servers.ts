@@ -83,7 +83,7 @@ describe("the way to a real Redis", () => {
       assert.equal(last.state, "failed", line(last));
       assert.match(said(last), /password/);
       assert.doesNotMatch(JSON.stringify(steps), /never-shown/);
-      assert.deepEqual(fieldsOf(last), secrets.password ? ["user", "password"] : ["password", "user"]);
+      assert.deepEqual(fieldsOf(last), ["password", "user"]);
     }
   });
 
