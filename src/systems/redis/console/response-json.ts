@@ -31,7 +31,7 @@ export const formatList = (items: readonly string[]): string => listJson(items.m
 export const formatObject = (members: readonly (readonly [name: string, json: string])[]): string =>
   objectJson(members.map(([name, json]) => `${JSON.stringify(name)}: ${indent(json)}`));
 
-/** Writes a response as JSON, with stored values as the decoded document of their key has them. */
+/** Writes a response as JSON, with stored values decoded as in the document of their key. */
 export class ResponseJson {
   private left = 2 * MAX_RESPONSE_BYTES;
   private isShortened = false;
@@ -98,7 +98,7 @@ export class ResponseJson {
     if (typeof reply === "string") return numberJson(reply);
     if (!Buffer.isBuffer(reply)) return this.formatEach(reply, (item) => this.formatAny(item, writer));
     // A member comes indented for a list.
-    const json = writer ? (await writer.member(reply)).replaceAll("\n  ", "\n") : memberJson(reply);
+    const json = writer ? (await writer.member(reply, true)).replaceAll("\n  ", "\n") : memberJson(reply);
     this.left -= json.length;
     this.isShortened ||= json.startsWith('{ "clipped": ') || json.includes('"$omitted": ');
     return json;

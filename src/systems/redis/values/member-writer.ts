@@ -13,6 +13,8 @@ import { decodedMemberJson, MAX_MEMBER_BYTES, memberJson, type Pair, pairsJson }
 
 /** Printable ASCII that JSON does not escape. */
 const UNESCAPED = /^[ !#-[\]-~]+$/;
+/** JSON that would pass for our form of binary, clipped or decoded data. */
+const LIKE_A_TAG = /^\{\s*"(?:base64"|clipped"|\$)/;
 
 /** Writes the members of one key as JSON. */
 export class MemberWriter {
@@ -34,8 +36,8 @@ export class MemberWriter {
     this.decoder = decoder && new DocumentDecoder(decoder, signal);
   }
 
-  /** A member as JSON. */
-  async member(bytes: Uint8Array): Promise<string> {
+  /** A member as JSON. @param isBare true for text that is never saved, where stored JSON needs no `$json` around it */
+  async member(bytes: Uint8Array, isBare = false): Promise<string> {
     if (!this.decoder) {
       this.hasEncodedMembers ||= !isReadable(bytes) || classifyMember(bytes) === "encoded" || isJson(bytes);
       return memberJson(bytes);
@@ -44,7 +46,10 @@ export class MemberWriter {
     this.hasRule ??= this.rules?.hasRule(this.source);
     const text = this.hasRule || bytes.length > MAX_MEMBER_BYTES ? "" : toBuffer(bytes).toString("latin1");
     if (UNESCAPED.test(text) && classifyMember(bytes) === "text") return `"${text}"`;
-    return decodedMemberJson(bytes, await this.decoder.decode(bytes, this.source));
+    const decoding = await this.decoder.decode(bytes, this.source);
+    if (isBare && decoding?.format.join() === "json" && isJson(bytes) && !LIKE_A_TAG.test(text))
+      return decodedJson(decoding.value, { indent: "  ", maxLength: MAX_MEMBER_BYTES });
+    return decodedMemberJson(bytes, decoding);
   }
 
   /** The member that a decoded stream entry has beside its fields, if some of them are packed. */
