@@ -5,8 +5,9 @@ import type { Connection, System } from "../core/contract/system";
 import type { Failure } from "../core/failure";
 import { mayEndByItself } from "../core/polling";
 import { joinSentences, plural, type Text, text } from "../core/text";
+import { abbreviateNames } from "../core/wording/abbreviate-names";
 import { isTunneled } from "../systems/kit/connection/route-fields";
-import { fieldText, isLoopback } from "../systems/kit/fields";
+import { fieldText, formatHostPort, isLoopback } from "../systems/kit/fields";
 
 /** A failure of a whole connection that may end by itself. One failed request does not prove one. */
 export type Outage =
@@ -19,6 +20,8 @@ export type Outage =
 export interface NotRunning {
   readonly kind: "notRunning";
   readonly composeFile?: string;
+  /** The addresses that refused, unless the connection names a service. A port forward may be what has stopped. */
+  readonly address?: string;
   /** The sentence that names another project, if that has the server's port. */
   readonly takenPort?: Text;
   /** What runs instead and what to do, if starting the server may not be the answer. */
@@ -56,7 +59,11 @@ export function findOutage(
   const takenPort = findRemedy(failure.what)?.kind === "showContainers" && { takenPort: failure.what };
   const { what, why, fix } = failure;
   const explained = "message" in what && what.hasAlternatives && why && fix && { explanation: { why, fix } };
-  return { kind: "notRunning", composeFile: host.findComposeFile?.(connection), ...takenPort, ...explained };
+  const composeFile = host.findComposeFile?.(connection);
+  const servers =
+    composeFile || fieldText(connection.values.compose) ? [] : (system.servers?.(connection.values) ?? []);
+  const address = servers.length > 0 && { address: abbreviateNames(servers.map(formatHostPort)) };
+  return { kind: "notRunning", composeFile, ...address, ...takenPort, ...explained };
 }
 
 function isOnThisMachine({ values }: Connection, system: System): boolean {
@@ -70,15 +77,26 @@ function isOnThisMachine({ values }: Connection, system: System): boolean {
 export function explainNotRunning(name: string, { explanation, paused }: NotRunning): Text | undefined {
   if (!explanation) return undefined;
   const advice = joinSentences(explanation.why, explanation.fix);
-  return paused ? text("{0} · {1}", name, advice) : joinSentences(describeNotRunning([name], undefined), advice);
+  return paused ? text("{0} · {1}", name, advice) : joinSentences(nameStopped([name], undefined), advice);
 }
 
 /** The state of a server whose containers are paused, for a row or a tile. */
 export const describePaused = (containers: readonly string[]): Text =>
   plural(containers.length, "{1} is paused", "{1} are paused", shown(containers.join(", ")));
 
+/** What a page says of servers that have the same Compose file, or none. */
+export function describeNotRunning(stopped: readonly { readonly name: string; readonly outage: NotRunning }[]): Text {
+  const addresses = stopped.flatMap(({ outage }) => outage.address ?? []);
+  if (addresses.length === stopped.length)
+    return text("Nothing answers at {0}. Is the server or the port forward running?", addresses.join(", "));
+  return nameStopped(
+    stopped.map(({ name }) => name),
+    stopped[0]?.outage.composeFile,
+  );
+}
+
 /** One calm sentence for servers that are not running. We start nothing, so it says where they are defined. */
-export function describeNotRunning(names: readonly string[], composeFile: string | undefined): Text {
+function nameStopped(names: readonly string[], composeFile: string | undefined): Text {
   const last = names.at(-1) ?? "";
   const list = names.length > 1 ? text("{0} and {1}", names.slice(0, -1).join(", "), last) : last;
   if (composeFile === undefined) return plural(names.length, "{1} is not running.", "{1} are not running.", list);

@@ -6,6 +6,7 @@ import { kafkaSyntax } from "./kafka/connection-string/syntax";
 import type { AddressRules } from "./kit/connection-string/address-rules";
 import { type LooseUrl, parseLooseUrl } from "./kit/connection-string/loose-url";
 import { withMaskedReferences } from "./kit/connection-string/masked-references";
+import { parsePortForward } from "./kit/connection-string/port-forward";
 import type { ConnectionSyntax } from "./kit/connection-string/syntax";
 import { unquote, unwrap } from "./kit/connection-string/unwrap";
 import { memcachedSyntax } from "./memcached/connection-string";
@@ -50,12 +51,15 @@ function parseReadings(input: string, systemHint: string | undefined): readonly 
     const found = syntaxes.flatMap((syntax) => syntax.fromText?.(form)?.build(syntax.system) ?? []);
     if (found.length) return found;
   }
-  const url = parseLooseUrl(value);
+  const forward = parsePortForward(value);
+  const url = parseLooseUrl(forward?.address ?? value);
   // The value of `REDIS_PASSWORD=…` looks like a host name.
   if (!url || (!url.scheme && /(pass(word)?|pwd|secret|token|key|auth)$/i.test(name))) return [];
+  // The far end of a port forward tells the system.
+  const telling: LooseUrl = forward ? { ...url, hosts: [{ host: forward.resource, port: forward.remotePort }] } : url;
   const readings = syntaxes.flatMap((syntax) => {
     const found = acceptsScheme(syntax, url) ? syntax.fromUrl(url)?.build(syntax.system) : undefined;
-    return found ? [{ found, score: evidenceFor(syntax, url, name) }] : [];
+    return found ? [{ found, score: evidenceFor(syntax, telling, name) }] : [];
   });
   const best = Math.max(...readings.map(({ score }) => score));
   return readings.filter(({ score }) => score === best).map(({ found }) => found);

@@ -360,3 +360,25 @@ describe("connection strings", () => {
     );
   });
 });
+
+describe("the command line of a port forward", () => {
+  const read = (input: string) => parseConnectionString(input).map(({ system, values }) => [system, values]);
+
+  it("gives its local address to the system at its far end", () => {
+    assert.deepEqual(read("kubectl port-forward -n stg svc/kafka 28450:9092"), [
+      ["kafka", { brokers: ["localhost:28450"] }],
+    ]);
+    for (const line of [
+      "$ oc --context=a port-forward pod/cache 7000:6379 &",
+      "kubectl port-forward svc/redis 7000:main",
+    ])
+      assert.deepEqual(read(line), [["redis", { url: "redis://localhost:7000" }]], line);
+    assert.deepEqual(read("kubectl port-forward --address 127.0.0.2 cache 6379"), [
+      ["redis", { url: "redis://127.0.0.2:6379" }],
+    ]);
+  });
+
+  it("has no address if kubectl chooses the local port", () => {
+    assert.deepEqual(read("kubectl port-forward svc/kafka :9092"), []);
+  });
+});

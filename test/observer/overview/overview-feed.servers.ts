@@ -43,7 +43,8 @@ describe("the Overview of a real Redis", () => {
   const saysNotRunning = () =>
     eventually(async () => {
       const remarks = page.getBlock("attention")?.remarks?.map(({ text }) => text);
-      assert.deepEqual([page.listCards(), remarks], ["", ["Redis is not running. This page reconnects by itself."]]);
+      assert.equal(page.listCards(), "");
+      assert.match(remarks?.join("\n") ?? "", /^Nothing answers at \S+\. Is the .* This page reconnects by itself\.$/);
     });
   const waitForRate = () => eventually(async () => assert.equal(typeof page.getMetric("commands")?.value, "number"));
   /** A monitor has a current snapshot only while somebody polls it. */

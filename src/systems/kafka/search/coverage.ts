@@ -1,7 +1,8 @@
 import type { Coverage, Gap } from "../../../core/contract/coverage";
 import type { TimeSpan } from "../../../core/contract/search";
 import { IN_PROGRESS, mergeGaps } from "../../../core/coverage";
-import { type Text, text } from "../../../core/text";
+import { plural, type Text, text } from "../../../core/text";
+import { abbreviateNames } from "../../../core/wording/abbreviate-names";
 import { isLeft, isUnknown, isWaiting, type SearchRange, type SearchState } from "./ranges";
 
 /** Each of 100,000 partitions may have a reason that names it. `SearchStep.searched` has them all. */
@@ -39,6 +40,20 @@ function unreadGap(why: Text, ranges: readonly SearchRange[]): Gap {
   // A followed partition whose end is unknown has nothing left to resume, and must not pause the others.
   const state = ranges.some(isLeft) ? "resume" : "final";
   return { why, state, ...(count ? { amount: { count, unit: "offsets" } } : {}) };
+}
+
+/** Gives the partitions of a topic one reason, since they usually fail together. */
+export function markUnavailable(ranges: readonly SearchRange[]): void {
+  for (const [topic, own] of Map.groupBy(ranges, (range) => range.topic)) {
+    const problem = plural(
+      own.length,
+      "Partition {1} of the topic {2} is not available at the moment.",
+      "Partitions {1} of the topic {2} are not available at the moment.",
+      abbreviateNames(own.map(({ partition }) => `${partition}`)),
+      topic,
+    );
+    for (const range of own) range.problem = problem;
+  }
 }
 
 function problemGaps(ranges: readonly SearchRange[]): readonly Gap[] {

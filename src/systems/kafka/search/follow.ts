@@ -4,8 +4,9 @@ import { text } from "../../../core/text";
 import type { Cluster } from "../client/cluster";
 import { fetchLogs } from "../client/fetch";
 import { fetchMetadata } from "../client/metadata";
-import { LATEST, lesser, listOffsets, partitionText } from "../client/offsets";
+import { LATEST, lesser, listOffsets } from "../client/offsets";
 import type { KafkaTarget } from "../target";
+import { markUnavailable } from "./coverage";
 import { resolveRanges, resolveTopics, selectTopics } from "./plan";
 import { isLeft, isUnknown, type SearchRange, type SearchState } from "./ranges";
 
@@ -87,11 +88,14 @@ async function takeNewEnds(cluster: Cluster, state: SearchState): Promise<void> 
       .map(({ partition, leader }) => ({ index: partition, leader: leader ?? -1 })),
   }));
   const { found } = await listOffsets(cluster, topics, LATEST, 0);
+  // The next step looks up their leaders again.
+  markUnavailable(
+    ranges.filter(
+      (range) => !range.problem && !isLeft(range) && found.get(range.topic)?.get(range.partition)?.offset === undefined,
+    ),
+  );
   for (const range of ranges) {
     const end = found.get(range.topic)?.get(range.partition)?.offset;
-    // The next step looks up its leader again.
-    if (end === undefined && !isLeft(range))
-      range.problem ??= text("{0} is not available at the moment.", partitionText(range));
     if (end === undefined) continue;
     // New records reuse the offsets of a log that has become shorter, so waiting for the old end would skip them.
     if (end < range.low) reportLostLog(state, range.topic);

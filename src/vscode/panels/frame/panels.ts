@@ -324,8 +324,7 @@ export class Panels<S> implements Disposable {
     const outage = connection && getOutage(observer.state(connection));
     if (!connection || outage?.kind !== "notRunning" || this.kind.needsRequest?.(address)) return undefined;
     const name = connectionLabel(connection);
-    const sentence =
-      outage.takenPort ?? explainNotRunning(name, outage) ?? describeNotRunning([name], outage.composeFile);
+    const sentence = outage.takenPort ?? explainNotRunning(name, outage) ?? describeNotRunning([{ name, outage }]);
     return { sentence, isPaused: outage.paused !== undefined };
   }
 

@@ -108,10 +108,12 @@ function noteStopped(connections: readonly ConnectionOverview[], write: TableWri
   );
   const explained = stopped.flatMap(({ name, outage }) => explainNotRunning(name, outage) ?? []);
   const plain = stopped.filter(({ name, outage }) => !explainNotRunning(name, outage));
-  const lines = [...Map.groupBy(plain, ({ outage }) => outage.composeFile)].map(([file, own]): Sentence => {
-    const names = own.map(({ name }) => name);
-    return { text: write.say(joinSentences(describeNotRunning(names, file), CONTINUES_BY_ITSELF)), tone: "info" };
-  });
+  const lines = [...Map.groupBy(plain, ({ outage }) => outage.composeFile)].map(
+    ([, own]): Sentence => ({
+      text: write.say(joinSentences(describeNotRunning(own), CONTINUES_BY_ITSELF)),
+      tone: "info",
+    }),
+  );
   const taken = connections.flatMap(({ outage }) => (outage?.kind === "notRunning" && outage.takenPort) || []);
   const say = (sentence: Text) => write.say(sentence);
   return [
