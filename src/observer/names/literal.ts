@@ -44,6 +44,21 @@ export function findLiteral(line: string, position: number, syntax: Syntax): Lit
   return found?.text && found.text.length <= MAX_NAME_LENGTH ? found : undefined;
 }
 
+/** Matches what stands between a constant's name and its string: a type, and `=`, `:=`, `:`, `=>`, `(` or `,`. */
+const BEFORE_STRING = /^["'`]?(?:(?:\s*:\s*|\s+)[\w&' .[\]<>]+?)??\s*(?::=|=>?|[:(,])\s*(?:[bru]{1,2}|@)?(?=["'`])/i;
+/** Matches what may follow a string that is the whole value. */
+const AFTER_STRING = /^\s*(?:$|[,;)}]|\/[/*]|#|as const|\.freeze)/;
+
+/** Finds the string that a line assigns to the name at `start`. Undefined if the value is computed. */
+export function findAssignedLiteral(line: string, start: number): Literal | undefined {
+  if (line.length > MAX_LINE_LENGTH) return undefined;
+  const end = start + (/^["'`]?[\p{L}\d_$]+/u.exec(line.slice(start))?.[0].length ?? 0);
+  const between = BEFORE_STRING.exec(line.slice(end))?.[0];
+  const found = between === undefined ? undefined : findLiteral(line, end + between.length, "code");
+  const isWhole = found && found.start > end && AFTER_STRING.test(line.slice(found.end + 1));
+  return isWhole ? found : undefined;
+}
+
 function findQuoted(line: string, position: number): Literal | undefined {
   for (let open = 0; open <= position && open < line.length; open++) {
     const close = isOpeningQuote(line, open) ? findClosingQuote(line, open) : undefined;

@@ -14,6 +14,7 @@ import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import { confirmDone, inform, withProgress } from "../notifications";
 import { SECTION } from "../settings";
+import { findDefinedName } from "./defined-name";
 import type { Show } from "./links";
 
 /** "key in local › redis › db2" */
@@ -32,9 +33,9 @@ export async function openName(observer: Observer, open: Show, target: unknown):
 }
 
 async function findNameAtCursor(observer: Observer): Promise<Address | undefined> {
-  const written = getNameAtCursor();
+  const written = getNameAtCursor() ?? (await findDefinedName());
   if (!written || written.text.length > MAX_NAME_LENGTH) {
-    void inform(l10n.t("Select a name, or put the cursor in a string."));
+    void inform(l10n.t("Select a name, or put the cursor in a string or on a constant that holds one."));
     return undefined;
   }
   // A production profile is only contacted if the user chooses it.

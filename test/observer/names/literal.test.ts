@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { findLiteral, MAX_LINE_LENGTH, type Syntax } from "../../../src/observer/names/literal";
+import { findAssignedLiteral, findLiteral, MAX_LINE_LENGTH, type Syntax } from "../../../src/observer/names/literal";
 
 /** The parts of the literal at the `|`. A `€` stands for a dollar sign. */
 function partsAt(marked: string, syntax: Syntax = "code"): readonly string[] | undefined {
@@ -73,5 +73,35 @@ describe("string literals in code", () => {
         assert.deepEqual(found && { text: found.text, start: found.start, end: found.end }, expected, `${at}: ${line}`);
       }
     }
+  });
+});
+
+describe("the string of a constant", () => {
+  const assigned = (marked: string) => findAssignedLiteral(marked.replace("|", ""), marked.indexOf("|"))?.text;
+
+  it("is found at its definition in common languages", () => {
+    for (const line of [
+      'const TOPICS = { rides: "rides", |payouts: "pay.outs", fares: "fares" };',
+      '  |"payouts": "pay.outs",',
+      'export const |PAYOUTS: string = "pay.outs" as const;',
+      "|PAYOUTS: Final[str] = 'pay.outs'  # money",
+      'static final String |PAYOUTS = "pay.outs";',
+      '  |PAYOUTS("pay.outs"),',
+      'const |Payouts Topic = "pay.outs" // money',
+      '|payouts := "pay.outs"',
+      `const |PAYOUTS: &'static str = "pay.outs";`,
+    ])
+      assert.equal(assigned(line), "pay.outs", line);
+  });
+
+  it("is no other string of the line", () => {
+    for (const line of [
+      '|topic = getenv("TOPIC")',
+      '{ |payouts: other, fares: "fares" }',
+      '{ |payouts, fares: "fares" }',
+      '|topic = "stg." + name',
+      'function send(|topic, key = "a") {',
+    ])
+      assert.equal(assigned(line), undefined, line);
   });
 });
