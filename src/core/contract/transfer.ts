@@ -26,6 +26,8 @@ export interface ExportRequest {
 }
 
 export interface ExportPage {
+  /** With `asDrafts`, each line again, with fields even where those encode the same content to other bytes. */
+  readonly editableDrafts?: readonly string[];
   /**
    * The lines of the export. Each element is a value for `JsonWriter`, a line that is already JSON, or the bytes of
    * many lines with their line breaks. A large item may take several lines, and a schema has one of its own.

@@ -21,15 +21,18 @@ const MAX_OFFERED_FILES = 100;
 /** It only reads, so a read-only profile has it too. */
 export async function saveRecords(observer: Observer, places: readonly [Address, ...Address[]]): Promise<void> {
   const drafts: string[] = [];
+  const editable: string[] = [];
   const gaps: Gap[] = [];
   await withStepsIfSlow(localize(SAVE_TO_FILE), async (_progress, signal) => {
     const source = await observer.exportSource(places[0], signal);
     for await (const page of source.read({ places, asDrafts: true }, signal)) {
       drafts.push(...page.lines.map(String));
+      editable.push(...(page.editableDrafts ?? page.lines.map(String)));
       gaps.push(...(page.gaps ?? []));
     }
   });
-  if (drafts.length && !(await saveDrafts(drafts, places[0].path[1] ?? ""))) return;
+  const chosen = editable.some((draft, at) => draft !== drafts[at]) ? await askForm(editable, drafts) : drafts;
+  if (!chosen || (chosen.length && !(await saveDrafts(chosen, places[0].path[1] ?? "")))) return;
   const missing = places.length - drafts.length;
   if (missing <= 0) return;
   const summary = joinSentences(
@@ -37,6 +40,23 @@ export async function saveRecords(observer: Observer, places: readonly [Address,
     text("Only committed records that still exist can be saved."),
   );
   void notify({ severity: "warning", lines: [summary, ...warningLines({ read: drafts.length, gaps })] });
+}
+
+async function askForm(editable: readonly string[], exact: readonly string[]): Promise<readonly string[] | undefined> {
+  const forms = [
+    {
+      label: l10n.t("As fields"),
+      detail: l10n.t("Easy to edit. Values are sent with the same content, but not byte for byte."),
+      drafts: editable,
+    },
+    {
+      label: l10n.t("Byte for byte"),
+      detail: l10n.t("Such a value is saved as one string, or as Base64."),
+      drafts: exact,
+    },
+  ];
+  const placeHolder = l10n.t("Fields would change the bytes of a value, such as its spaces");
+  return (await pickOne(forms, { title: localize(SAVE_TO_FILE), placeHolder }))?.drafts;
 }
 
 /** Resolves with false if the user cancels. @param topic that of the drafts that name none */

@@ -7,7 +7,7 @@ import type { RunCall } from "../../call-context";
 import { needTopic } from "../../client/metadata";
 import { MAX_DOCUMENT_LENGTH } from "../../edits/compose/draft-fields";
 import type { DocumentSource } from "../../edits/compose/source";
-import { writeExactDraft } from "../../edits/records-file/exact-draft";
+import { writeEditableDraft, writeExactDraft } from "../../edits/records-file/exact-draft";
 import { TOO_LARGE } from "../../edits/records-file/parse-file";
 import { parseExportLine } from "../lines";
 
@@ -33,15 +33,18 @@ export async function* convertToDrafts(
   let length = 0;
   for await (const page of pages) {
     const drafts: string[] = [];
+    const editableDrafts: string[] = [];
     for (const line of page.lines.flatMap((lines) => `${lines}`.split("\n"))) {
       if (slice.isOver) await slice.next(signal);
       const record = parseExportLine({ name: "" }, { number: 0, bytes: Buffer.from(line) });
       if (!("line" in record) || record.topic === undefined) continue;
-      const draft = await writeExactDraft(await openTopic(record.topic), record);
+      const source = await openTopic(record.topic);
+      const draft = await writeExactDraft(source, record);
       length += draft.length;
       if (length > MAX_DOCUMENT_LENGTH) throw invalid(TOO_LARGE);
       drafts.push(draft);
+      editableDrafts.push(await writeEditableDraft(source, record, draft));
     }
-    yield { ...page, lines: drafts };
+    yield { ...page, lines: drafts, editableDrafts };
   }
 }

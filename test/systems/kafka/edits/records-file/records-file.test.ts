@@ -8,7 +8,7 @@ import type { Topic } from "../../../../../src/systems/kafka/client/metadata";
 import type { DocumentSource } from "../../../../../src/systems/kafka/edits/compose/source";
 import type { RecordContent } from "../../../../../src/systems/kafka/edits/produce/usual-headers";
 import { addDrafts } from "../../../../../src/systems/kafka/edits/records-file/add-drafts";
-import { writeExactDraft } from "../../../../../src/systems/kafka/edits/records-file/exact-draft";
+import { writeEditableDraft, writeExactDraft } from "../../../../../src/systems/kafka/edits/records-file/exact-draft";
 import { createSeed } from "../../../../../src/systems/kafka/edits/records-file/placeholder-values";
 import { openRecordFile } from "../../../../../src/systems/kafka/transfer/files/open-file";
 import type { FileRecord } from "../../../../../src/systems/kafka/transfer/lines";
@@ -321,5 +321,16 @@ describe("saving to a records file", () => {
   it("changes no file that has other content", () => {
     for (const content of ['{"id":1}', '{"records":['])
       assert.throws(() => addDrafts(content, ["{}"], "t"), /not a valid records file/);
+  });
+});
+
+describe("a saved record whose JSON has spaces", () => {
+  it("can have its value as fields, and still keeps the bytes of its key", async () => {
+    const record = { key: Buffer.from('{"id": 7}'), value: Buffer.from('{"id": 7, "fare": 12.50}'), headers: [] };
+    const draft = await writeEditableDraft(toSource("t"), record, await writeExactDraft(toSource("t"), record));
+    assert.match(draft, /"fare": 12\.50/);
+    assert.doesNotMatch(draft, /kept as it is/);
+    const { records, values } = await read(addDrafts("", [draft], "t"));
+    assert.deepEqual([toText(records[0]?.key ?? null), values], ['{"id": 7}', ['{"id":7,"fare":12.50}']]);
   });
 });
