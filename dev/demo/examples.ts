@@ -1,5 +1,5 @@
 import { existsSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import type { Servers } from "../servers/shared";
 import { ordersUntil } from "../shop/catalogue";
 import { runInvoiceJobs } from "../shop/invoice-jobs";
@@ -107,7 +107,12 @@ export async function once(
 ): Promise<void> {
   if (existsSync(done)) return;
   const began = Date.now();
-  await fill();
+  await fill().catch((cause: unknown) => {
+    const why = cause instanceof Error ? cause.message || String(cause) : String(cause);
+    throw new Error(`${name}: the example data could not be loaded: ${why}\nThe server's log is in ${dirname(done)}.`, {
+      cause,
+    });
+  });
   writeFileSync(done, `${new Date().toISOString()}\n`);
   progress(`${name}: example data loaded (${((Date.now() - began) / 1_000).toFixed(1)} s)`);
 }

@@ -4,7 +4,7 @@ import { stopLiveConsumers } from "../shop/live-consumers";
 import { stopLiveLocks } from "../shop/live-locks";
 import { startHdfs, stopHdfs } from "./hdfs";
 import { startKafka, stopKafka } from "./kafka";
-import { chosenPort, portProblem, preferFree, TUTORIAL_PORTS } from "./ports";
+import { assertOwnPort, chosenPort, portProblem, preferFree, TUTORIAL_PORTS } from "./ports";
 import { daemonsIn, freePort, isListening } from "./process";
 import { startRedis, stopRedis } from "./redis";
 import { stopRegistry } from "./registry";
@@ -91,6 +91,7 @@ export async function startPartialCluster(
       const began = Date.now();
       try {
         const server = await start({ libs: resolve(libs), dir: folderOf(folder, name), log });
+        await assertOwnPort(name, ports[name], daemonsIn(folderOf(folder, name)));
         const seconds = ((Date.now() - began) / 1_000).toFixed(1);
         log(`${started.includes(name) ? "ready" : "runs already"} on localhost:${ports[name]} (${seconds} s)`);
         return server;
@@ -190,7 +191,11 @@ function knownPorts(dir: string): Ports | undefined {
 }
 
 /** Running servers keep their ports. Throws, with all problems at once, if the port of another one is not free. */
-async function choosePorts(dir: string, wanted: "tutorial" | "free", toStart: readonly SystemName[]): Promise<Ports> {
+export async function choosePorts(
+  dir: string,
+  wanted: "tutorial" | "free",
+  toStart: readonly SystemName[],
+): Promise<Ports> {
   const known = knownPorts(dir);
   const problems: (string | undefined)[] = [];
   const choose = async (name: SystemName): Promise<number> => {
@@ -201,8 +206,12 @@ async function choosePorts(dir: string, wanted: "tutorial" | "free", toStart: re
     problems.push(await portProblem(name, port, variable));
     return port;
   };
-  const inner = async (name: SystemName, running: number | undefined, usual: number) =>
-    running && !toStart.includes(name) ? running : wanted === "free" ? freePort() : preferFree(usual);
+  const inner = async (name: SystemName, running: number | undefined, usual: number) => {
+    if (running && !toStart.includes(name)) return running;
+    // A usual port stays unbound for a while, so only the start that has the system's usual main port may count on it.
+    const isUsual = wanted === "tutorial" && chosenPort(TUTORIAL_PORTS[name]) === TUTORIAL_PORTS[name].port;
+    return isUsual ? preferFree(usual) : freePort();
+  };
   const ports = {
     Redis: await choose("Redis"),
     Kafka: await choose("Kafka"),

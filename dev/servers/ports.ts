@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import { freePort, isListening } from "./process";
+import { type Daemon, freePort, isListening } from "./process";
 
 const run = promisify(execFile);
 
@@ -31,6 +31,18 @@ export async function portProblem(name: string, port: number, variable: string):
 /** `preferred` if it is free, else any free port. */
 export async function preferFree(preferred: number): Promise<number> {
   return (await isListening(preferred)) ? freePort() : preferred;
+}
+
+/**
+ * Throws if another program than the daemons, or their children, listens at a port. A port that was free may be taken
+ * before its server has bound it, and the other program then passes the check for readiness.
+ */
+export async function assertOwnPort(name: string, port: number, daemons: readonly Daemon[]): Promise<void> {
+  const user = await listener(port);
+  const pid = /\(pid (\d+)\)$/.exec(user ?? "")?.[1];
+  const group = pid && Number(await output("ps", ["-o", "pgid=", "-p", pid]));
+  if (!group || daemons.some((daemon) => daemon.pid === group)) return;
+  throw new Error(`Port ${port}, which ${name} needs, was taken by ${user}. Nothing was written there.`);
 }
 
 /** The program that listens on a port, if this user may see it: `redis-server (pid 812)`. */

@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { countedJava } from "./java";
 import { fetchLibrary, QUICK_JVM } from "./maven";
+import { assertOwnPort } from "./ports";
 import { isListening, launch, running, stop, waitUntil } from "./process";
 import type { RegistryPlace } from "./shared";
 
@@ -49,6 +50,7 @@ export async function startRegistry({ libs, dir, port, log }: RegistryStart): Pr
   const env = { ...process.env, REGISTRY_DATASOURCE_URL: `jdbc:h2:file:${join(folder, "schemas")}` };
   const daemon = found ?? (await launch({ name: NAME, dir: folder, command: countedJava(), args, env, cwd: folder }));
   await waitUntil(daemon, async () => (await fetch(`${server.url}/subjects`)).ok);
+  await assertOwnPort("the schema registry", port, [daemon]);
   return server;
 }
 
