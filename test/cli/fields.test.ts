@@ -29,6 +29,32 @@ describe("the fields of local files", () => {
     stock: { [`sku-${id}`]: id % 3 },
   }));
 
+  it("have the types and nulls that a condition finds in CSV", async () => {
+    const file = join(folder, "stock.csv");
+    writeFileSync(file, "id,qty,note,ok\n1,5,x,true\n2,6,,false\n3,n/a,y,true\n4,7.5,z,\n5, 8,,TRUE\n6,007,x,no\n");
+    const expected = {
+      "qty is text": 2,
+      "qty is number": 4,
+      "note is null": 2,
+      "note is text": 4,
+      "ok is boolean": 4,
+      "qty is number and qty > 5": 3,
+    };
+    for (const [expression, total] of Object.entries(expected))
+      assert.equal((await runMain(["count", file, "--expression", expression])).stdout, `${total}\n`, expression);
+  });
+
+  it("can have an empty name", async () => {
+    const file = write("unnamed.jsonl", [{ "": 1 }, { a: 2 }]);
+    assert.equal((await runMain(["count", file, "--expression", '"" is number'])).stdout, "1\n");
+  });
+
+  it("have a mean whose decimals are true also for large integers", async () => {
+    const file = join(folder, "large.jsonl");
+    writeFileSync(file, '{"n":9007199254740992}\n{"n":9007199254740993}\n');
+    assert.match((await runMain(["count", file, "--measure", "n"])).stdout, / 9007199254740992\.50\n/);
+  });
+
   it("are a table, with the oddities below it", async () => {
     const { code, stdout, stderr } = await runMain(["fields", write("orders.jsonl", ORDERS)]);
     const lines = stdout.split("\n").map((line) => line.trim().replace(/ {2,}/g, " | "));

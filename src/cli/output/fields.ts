@@ -85,7 +85,12 @@ const formatValue = (value: unknown): string => clip(formatCell(value), MAX_VALU
 function formatValues({ distinct = 0, present, min, max, top, types }: Field): string {
   const isRange = min !== undefined && (distinct > MAX_CHOICES || top.every(({ count }) => count === 1));
   const isDominated = (top[0]?.count ?? 0) >= Math.max(2, present * MIN_NAMED_SHARE) && types[0]?.type !== "number";
-  if (isRange && !isDominated) return [...new Set([min, max].map(formatValue))].join(" – ");
+  // Digits in strings are ordered as text, so "99" is above "119".
+  const formatBound = (bound: unknown) =>
+    typeof bound === "string" && /^-?[\d.]+$/.test(bound) && types[0]?.type === "string"
+      ? `"${formatValue(bound)}"`
+      : formatValue(bound);
+  if (isRange && !isDominated) return [...new Set([min, max].map(formatBound))].join(" – ");
   const named = top
     .slice(0, MAX_NAMED)
     .map(({ value, count }) => `${formatValue(value)} ${formatShare(count, present)}`);

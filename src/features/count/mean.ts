@@ -5,11 +5,11 @@ const DIGITS = 15;
 /** A table shows a mean with this many more decimals than its sum, and with at least this many significant digits. */
 const SHOWN = { moreDecimals: 2, digits: 3 };
 
-/** The mean of `numbers` numbers as decimal text. It has at least the decimals of their sum. */
+/** The mean of `numbers` numbers as decimal text. It is exact to the decimals that a table shows. */
 export function formatMean(sum: Amount, numbers: number): string {
   // The quotient has at most as many zeros after its point as the divisor has digits.
   const precise = sum.dividedBy(numbers, sum.scale + `${numbers}`.length + DIGITS);
-  const scale = Math.max(sum.scale, findScale(precise, DIGITS));
+  const scale = Math.max(sum.scale + SHOWN.moreDecimals, findScale(precise, DIGITS));
   return dropZeros(sum.dividedBy(numbers, scale), sum.scale);
 }
 

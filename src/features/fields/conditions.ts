@@ -16,34 +16,26 @@ function writeFor({ path, isAddressable }: FieldSummary, write: Write): string |
 const hasType = ({ types }: FieldSummary, wanted: TypeCount["type"]): boolean =>
   types.some(({ type }) => type === wanted);
 
+/** Unlike `is null`, it does not hold for a missing field. */
+const writeNull = ({ isUntyped }: FieldSummary, name: string): string =>
+  isUntyped ? `(${name} = "" or ${name} = null)` : `${name} = null`;
+
 /** The items that have the field, even as null. */
 export const whenPresent = (field: FieldSummary): string | undefined =>
-  writeFor(field, (name) => (field.nulls ? `(${name} is not null or ${name} = null)` : `${name} is not null`));
+  writeFor(field, (name) =>
+    field.nulls ? `(${name} is not null or ${writeNull(field, name)})` : `${name} is not null`,
+  );
 
 export const whenMissing = (field: FieldSummary): string | undefined =>
-  writeFor(field, (name) => (field.nulls ? `${name} is null and not ${name} = null` : `${name} is null`));
+  writeFor(field, (name) => (field.nulls ? `${name} is null and not ${writeNull(field, name)}` : `${name} is null`));
 
-export const whenNull = (field: FieldSummary): string | undefined =>
-  writeFor(field, (name) => (field.isUntyped ? `(${name} = "" or ${name} = null)` : `${name} = null`));
+export const whenNull = (field: FieldSummary): string | undefined => writeFor(field, (name) => writeNull(field, name));
 
 export function whenOfType(field: FieldSummary, type: TypeCount["type"]): string | undefined {
   // A condition on the whole value sees JSON as its text.
   const isWhole = field.path === "value" && (hasType(field, "object") || hasType(field, "list"));
   if (type === "masked" || isWhole) return undefined;
-  if (field.isUntyped) return writeFor(field, (name) => writeCellType(field, type, name));
   return writeFor(field, (name) => `${name} is ${type === "string" ? "text" : type}`);
-}
-
-/** All cells of delimited text are text to a condition, so their types are found by their values. */
-function writeCellType(field: FieldSummary, type: TypeCount["type"], name: string): string | undefined {
-  const booleans = `(${name} = true or ${name} = false)`;
-  const comparisons = field.strings?.map((value) => formatEquals(toTested(field.path), value));
-  const strings = comparisons?.includes(undefined) === false ? `(${comparisons.join(" or ")})` : undefined;
-  const own = type === "boolean" ? booleans : type === "string" ? strings : undefined;
-  if (own && field.types.length > 1) return own;
-  const others = field.types.filter((other) => other.type !== type);
-  const excluded = others.map((other) => (other.type === "boolean" ? booleans : other.type === "string" && strings));
-  return excluded.every(Boolean) ? [`${name} != ""`, ...excluded].join(" and not ") : undefined;
 }
 
 export function whenEqual(field: FieldSummary, { value, type, isCut }: TopValue): string | undefined {

@@ -6,9 +6,9 @@
 import { Decimal, type Decoded, Tagged } from "../../core/values/decoded";
 import type { FieldType } from "../../core/values/field-types";
 import type { DecimalMark } from "../../core/values/number-format";
+import { readTextCell } from "../../core/values/text-cell";
 import { type CurrentItem, FieldNode, Level, TYPE } from "./field-node";
 import { MemberNames } from "./member-names";
-import { readTextCell } from "./text-cells";
 import { detach, FieldValues } from "./values/field-values";
 import type { MemoryBudget } from "./values/value-counts";
 import { findType, openContent, type ValueVisitor, walkMembers, walkValue } from "./walk";

@@ -73,13 +73,17 @@ export function summarizeTree(tree: FieldTree, context: SummaryContext): FieldsS
       summarizeField(root, { path: "value", isRepeated: hasLists(root), isAddressable: true }, [], context.top),
     );
   addChildren(root, undefined);
-  return { items: context.items, fields, shape: toShape(root.own), gaps: listLimitGaps(tree) };
+  // The name `a.b` and the member `b` of `a` have one path.
+  const byPath = Map.groupBy(fields, ({ path }) => path);
+  const distinct = fields.map((field) => (byPath.get(field.path)?.[1] ? { ...field, isAddressable: false } : field));
+  return { items: context.items, fields: distinct, shape: toShape(root.own), gaps: listLimitGaps(tree) };
 }
 
 const hasLists = ({ own }: FieldNode): boolean => own.counts[TYPE.list] !== 0;
 
 function summarizeField(field: FieldNode, position: Position, noted: readonly Oddity[], top: number): FieldSummary {
   const { present, itemCounts, isUntyped, firstSeen, lastSeen } = field;
+  const nulls = itemCounts[TYPE.null] as number;
   const figures = field.values?.summarize(top) ?? NO_VALUES;
   // In a column of codes such as postal codes, those with a leading zero are no numbers.
   const hasCodes = isUntyped && field.values?.hasOnlyCodes;
@@ -88,10 +92,14 @@ function summarizeField(field: FieldNode, position: Position, noted: readonly Od
     // A condition does not look into the lists in a list.
     isAddressable: position.isAddressable && !field.own.items?.items,
     present,
-    nulls: itemCounts[TYPE.null] as number,
+    nulls,
     types: listTypes(field),
     isUntyped,
     ...figures,
+    // An estimate may exceed the number of values.
+    ...(!position.isRepeated && {
+      distinct: { ...figures.distinct, count: Math.min(figures.distinct.count, present - nulls) },
+    }),
     ...(firstSeen <= lastSeen && { firstSeen, lastSeen }),
     oddities: [...(hasCodes ? [] : findRareTypes(field, position.path)), ...noted],
   };

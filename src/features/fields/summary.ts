@@ -52,8 +52,6 @@ export interface FieldSummary {
    * certainly more frequent than all that it lacks, so it may be empty.
    */
   readonly top: readonly TopValue[];
-  /** All different strings, if there are only a few. */
-  readonly strings?: readonly string[];
   /** The times of the oldest and the newest item with this field, in milliseconds since 1970, if items have times. */
   readonly firstSeen?: number;
   readonly lastSeen?: number;

@@ -3,10 +3,13 @@ import { halfWidth } from "../../core/input/punctuation";
 import { isNumber } from "../../core/values/compare-numbers";
 import type { Decoded } from "../../core/values/decoded";
 import { type DecimalMark, findDecimalMark, isAmbiguousNumber, toPlainNumber } from "../../core/values/number-format";
+import { readTextCell } from "../../core/values/text-cell";
 import type { Field, FieldValues } from "./fields";
 import { isInLayout, withoutLayout, withoutTag } from "./members";
 import { isSerialized, readScalar } from "./serialized-scalar";
 import { watchZones } from "./zone-guess";
+
+type CellTraits = Pick<Field, "isTrimmed" | "asNumber" | "readsNull" | "testedType">;
 
 /**
  * A field as conditions compare it: without the padding of CSV, what JSON or PHP puts around a scalar, or the names
@@ -23,7 +26,7 @@ export function toComparedField(
 ): Field {
   const isTrimmed = operand === operand.trim();
   const asNumber = byValue && isTrimmed && isNumber(halfWidth(operand)) ? operand : undefined;
-  const traits = { isTrimmed, asNumber, readsNull };
+  const traits: CellTraits = { isTrimmed, asNumber, readsNull, testedType: field.testedType };
   const isWholeValue = field.isWhole === true && field.part === "value";
   const hidesLayout = isWholeValue && isInLayout(operand);
 
@@ -50,10 +53,11 @@ export function toComparedField(
 /** A cell of delimited text as a condition compares it. */
 export function toComparedCell(
   cell: Decoded,
-  { isTrimmed, asNumber, readsNull }: Pick<Field, "isTrimmed" | "asNumber" | "readsNull">,
+  { isTrimmed, asNumber, readsNull, testedType }: CellTraits,
   decimal: DecimalMark,
 ): Decoded {
   if (typeof cell !== "string" || !isTrimmed) return cell;
+  if (testedType) return readTextCell(cell, decimal);
   if (readsNull && cell.trim() === "null") return null;
   return asNumber === undefined ? cell.trim() : toPlainNumber(cell.trim(), decimal);
 }

@@ -87,10 +87,5 @@ export function hasType(field: Field, type: ValueType): Condition {
   const wanted = type === "text" ? "string" : type;
   const test = (value: Decoded) => typeOfContent(value) === type || findType(openContent(value)) === wanted;
   const isPlain = type === "text" || type === "number" || type === "boolean";
-  return anyValue(
-    { ...field, testedType: type },
-    test,
-    undefined,
-    isPlain ? { ...BY_TYPE, passesList: false } : undefined,
-  );
+  return anyValue(field, test, undefined, isPlain ? { ...BY_TYPE, passesList: false } : undefined);
 }

@@ -107,7 +107,7 @@ class ConditionBuilder implements ExpressionBuilder<Token, Condition> {
   }
 
   testType(name: Token, type: ValueType): Condition {
-    return hasType(toComparedField(this.resolve(name.text), "", false, true), type);
+    return hasType(toComparedField({ ...this.resolve(name.text), testedType: type }), type);
   }
 
   private checkOperand(path: string, sign: string, operand: Token): void {

@@ -117,7 +117,7 @@ export interface Field {
   readonly readsNull?: boolean;
   /** True if its condition asks the item for `findOrder`. */
   readonly readsOrder?: boolean;
-  /** The type that a condition such as `is number` tests. */
+  /** The type that a condition such as `is number` tests. A cell of delimited text then has the type that it looks like. */
   readonly testedType?: ValueType;
   /**
    * A hint about the values that a condition on it has met so far.
@@ -160,7 +160,10 @@ export function parseField(written: string): Field {
   const [first, ...rest] = names;
   const role = first === "key" || first === "value" ? first : undefined;
   if (role && !rest.length) return wholeField(role);
-  const field = { ...innerField(role ?? "value", role || !first ? rest : names), name: written.trim() };
+  const field = {
+    ...innerField(role ?? "value", role || (!first && rest.length) ? rest : names),
+    name: written.trim(),
+  };
   return ENTRY_FACTS.includes(path) || KEY_FACTS.includes(path) ? preferFact(field, path) : field;
 }
 

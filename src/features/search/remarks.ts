@@ -23,7 +23,7 @@ export function joinHints(hints: readonly (Text | undefined)[]): Text | undefine
 export function explainFields(fields: readonly Field[]): Text | undefined {
   const identify = ({ inValue, name, part }: Field) => inValue?.id ?? name ?? part;
   const findTestedType = (field: Field) =>
-    fields.find((other) => other.testedType && identify(other) === identify(field))?.testedType;
+    fields.find((other) => (other.testedType ?? "null") !== "null" && identify(other) === identify(field))?.testedType;
   return joinHints([
     ...fields.flatMap((field) => [field.explain?.(findTestedType(field)), field.zoneGuess?.explain()]),
     ...fields.map(({ uncompared }) => uncompared?.explain()),

@@ -19,7 +19,7 @@ import { compilePrintedFinder } from "../../features/search/forms/printed-value"
 import { type ColumnPath, locateCounted } from "../column-names";
 import { compileColumnCondition, isTextTable, toCellsItem, toRowItem } from "../row-filter";
 import { type Cell, listScalarTypes } from "./cell-types";
-import { call, FALSE, isNull, itemOf } from "./expressions";
+import { call, FALSE, isNotNull, isNull, itemOf } from "./expressions";
 import { findText, searchPattern, searchWords, type TextSearch } from "./find-text";
 import type { SparkColumn, SparkLayout } from "./layout";
 import { testPath } from "./paths";
@@ -194,7 +194,11 @@ class Translator {
     const shape = findRowShape(this.table);
     const decimal = findDecimalMark(shape);
     const test = (value: Decoded) => form.test(decimal ? toComparedCell(value, field, decimal) : value);
-    const verdict = testPath(cell, path, { test, outline, decimal, trims: decimal && field.isTrimmed });
+    // Only our own code knows what a cell of delimited text looks like.
+    const verdict =
+      decimal && field.testedType && field.testedType !== "null"
+        ? possibly(isNotNull(cell.value))
+        : testPath(cell, path, { test, outline, decimal, trims: decimal && field.isTrimmed });
     const name = field.name ?? column;
     if (verdict.maybe === FALSE && type)
       this.hint ??= text("No value of “{0}” can meet the comparison: its column has the type {1}.", name, type);

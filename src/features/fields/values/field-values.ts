@@ -14,7 +14,6 @@ import { type MemoryBudget, toKept, ValueCounts } from "./value-counts";
 
 /** @limit Views | A minimum, maximum or frequent value in Fields | {count} characters */
 const MAX_KEPT_LENGTH = 200;
-const MAX_LISTED_STRINGS = 20;
 /** Numbers with so few digits differ if their doubles do. */
 const MAX_PLAIN_DIGITS = 15;
 const MAX_LONG_DIGITS = 19;
@@ -43,7 +42,7 @@ export interface TimeTexts {
   value(slot: number): Decoded | undefined;
 }
 
-export type ValueFigures = Pick<FieldSummary, "distinct" | "min" | "max" | "mean" | "histogram" | "top" | "strings">;
+export type ValueFigures = Pick<FieldSummary, "distinct" | "min" | "max" | "mean" | "histogram" | "top">;
 
 const hash = new ValueHash();
 
@@ -90,7 +89,6 @@ export class FieldValues {
   private texts = 0;
   private minText: string | undefined;
   private maxText: string | undefined;
-  private strings: Set<string> | undefined = new Set();
 
   constructor(budget: MemoryBudget) {
     this.counts = new ValueCounts(budget);
@@ -275,7 +273,7 @@ export class FieldValues {
     if (entry < 0 && !this.counts.isNew) return;
     const { minText = "", maxText = "" } = this;
     const isInside = compareAscii(bytes, start, end, minText) > 0 && compareAscii(bytes, start, end, maxText) < 0;
-    if (entry >= 0 || this.strings || !isInside) this.noteText("string", bytes.toString("latin1", start, end), entry);
+    if (entry >= 0 || !isInside) this.noteText("string", bytes.toString("latin1", start, end), entry);
   }
 
   private addTimeBytes(bytes: Buffer, start: number, end: number, weight: number, item: number): void {
@@ -301,8 +299,6 @@ export class FieldValues {
     if (entry >= 0) this.counts.keep(entry, toKept(type, detach(value), isCut));
     if (this.minText === undefined || compareCodePoints(value, this.minText) < 0) this.minText = detach(value);
     if (this.maxText === undefined || compareCodePoints(value, this.maxText) > 0) this.maxText = detach(value);
-    if (type === "string" && this.strings && (isCut || this.strings.add(detach(value)).size > MAX_LISTED_STRINGS))
-      this.strings = undefined;
   }
 
   /**
@@ -323,7 +319,6 @@ export class FieldValues {
     const entry = this.counts.add(hash.high, hash.low, weight, item);
     const isDate = salt % 256 === SALTS.date;
     if (entry >= 0) this.counts.keep(entry, toKept(isDate ? "date" : "string", detach(`${texts.value(slot)}`)));
-    if (!isDate) this.strings = undefined;
     if (hasZone) this.zonedTimes += weight;
     this.times ??= new Bins(TIME_SCALE);
     if (instant < this.times.min) this.earliestSlot = slot;
@@ -350,12 +345,8 @@ export class FieldValues {
   }
 
   summarize(top: number): ValueFigures {
-    const { counts, strings, numbers, times } = this;
-    const all = {
-      distinct: counts.distinct,
-      top: counts.listTop(top),
-      ...(strings?.size && { strings: [...strings] }),
-    };
+    const { counts, numbers, times } = this;
+    const all = { distinct: counts.distinct, top: counts.listTop(top) };
     const numbered = (numbers?.total ?? 0) + this.unbinned;
     const most = Math.max(numbered, times?.total ?? 0, this.texts);
     if (most === 0) return all;

@@ -1,5 +1,5 @@
-import { type Decoded, NumberLiteral } from "../../core/values/decoded";
-import { type DecimalMark, toPlainNumber } from "../../core/values/number-format";
+import { type Decoded, NumberLiteral } from "./decoded";
+import { type DecimalMark, toPlainNumber } from "./number-format";
 
 /** Digits after a leading zero are a code, such as `01234`. */
 const NUMBER = /^[-+]?(?:(?:0|[1-9]\d*)(?:\.\d*)?|\.\d+)(?:e[-+]?\d{1,3})?$/i;
