@@ -94,6 +94,8 @@ export interface System {
   readonly filterHelp?: Text;
   /** What a developer can type to find something, one entry for each "Go to…" command. */
   readonly goTo: readonly GoTo[];
+  /** The IDs of the commands that the palette lists only while a tab of this system is active, with spaces between them. */
+  readonly rareCommands?: string;
   /** How an application's code names the system's items, for the links between code and data. */
   readonly names?: CodeNames;
   /** What agents may see unmasked. By default, they see only addresses, figures and masked values. */

@@ -14,6 +14,8 @@ export const hdfs: System = {
   title: "HDFS",
   ...connectionSchema,
   filter: text("Filter Files…"),
+  rareCommands: `hdfs.filter hdfs.editFile hdfs.newFile hdfs.setReplication hdfs.uploadFolder hdfs.rename
+    hdfs.move hdfs.setPermission hdfs.copyTo`,
   goTo: [
     {
       id: "goToPath",

@@ -32,6 +32,11 @@ export const kafka: System = {
   showSavedEdit: async (saved) => (await import("./edits/undo/saved-state")).showSavedEdit(saved),
   settings: [{ name: "showInternal", fallback: false, toggle: "toggleInternal" }],
   filter: text("Filter Topics and Groups…"),
+  rareCommands: `showListTable checkSchema registerSchema kafka.filter kafka.toggleInternal kafka.showBrokers
+    kafka.showSchemas kafka.showConnectors kafka.showAcls kafka.skipRecord kafka.addPartitions
+    kafka.deleteRecords kafka.editAndResend kafka.changeConfig kafka.deleteGroup kafka.deleteTopic
+    kafka.restartConnector kafka.pauseConnector kafka.resumeConnector kafka.exportItems kafka.importItems
+    kafka.copyTo`,
   goTo: [
     {
       id: "goToTopic",

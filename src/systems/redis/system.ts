@@ -21,6 +21,9 @@ export const redis: System = {
   title: "Redis",
   ...connectionSchema,
   allowed: ALLOWED_REQUESTS,
+  rareCommands: `retryFailedJobs releaseLock extendLock redis.openKeyAsTable redis.showInfo redis.showClients
+    redis.showSlowLog redis.replaceValue redis.deletePattern redis.publish redis.rename redis.exportItems
+    redis.importItems redis.copyTo`,
   offers: {
     health: HEALTH_OFFER,
     overview: {

@@ -25,7 +25,6 @@ import {
   requireEditable,
 } from "../../observer/edits/plan-edit";
 import { findSystem } from "../../systems/index";
-import { followDepartures } from "../documents/follow-departures";
 import { localize } from "../localize";
 import { type Action, offerWith, report } from "../notifications";
 import type { Services } from "../services";
@@ -36,6 +35,7 @@ import { findRemaining, offerOtherUser } from "./change-user";
 import { type EditAction, formatTitle, isSending } from "./edit-action";
 import { EditForms, type FormRequest } from "./edit-forms";
 import { asFirstStep } from "./first-step";
+import { followDepartures } from "./follow-departures";
 import { offerWait } from "./offer-wait";
 import { hasTrouble, isAllDone } from "./outcome";
 import type { PlanQuestions } from "./plan-questions";

@@ -15,8 +15,8 @@ import { addressFromUriParts, containsAddress, uriPath } from "../../core/addres
 import type { Departure } from "../../core/contract/edit";
 import { findDestination } from "../../core/edits/departures";
 import { carryView, findView } from "../data/carried-views";
+import type { DocumentCache } from "../documents/document-cache";
 import { sourceUri } from "../uris";
-import type { DocumentCache } from "./document-cache";
 
 export async function followDepartures(documents: DocumentCache, departures: readonly Departure[]): Promise<void> {
   documents.refreshOpen((address) => departures.some(({ from, to }) => !to && containsAddress(from, address)));
