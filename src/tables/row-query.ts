@@ -29,7 +29,7 @@ export function compileRowQuery(table: Table, query: SearchQuery): RowQuery {
   const isFlat = located.every((path) => path?.rest === "");
   const text = compileTextFilter(table, query);
   // A column that is unknown now may come with a later row or file.
-  const needsRows = !text || located.includes(undefined) || !usesShortcuts();
+  const needsRows = !text || query.key !== undefined || located.includes(undefined) || !usesShortcuts();
   if (!needsRows && (isFlat || !condition))
     return { filter: bothFilters(text, condition ?? ALL_ROWS), explainAbsentFields: condition?.explain };
   const own = needsRows ? query : { ...query, text: undefined };

@@ -266,6 +266,9 @@ export class KeyComparison implements PartComparison {
       differences,
       unlisted: found.total - differences.length,
       compared: [found.total ? joinSentences(scope, outcome) : scope],
+      hints: SIDES.filter((side) => scans[side].isDone && !scans[side].keys && !scans[side].gaps.length).map((side) =>
+        text("{0} has no keys. Check its name.", side.toUpperCase()),
+      ),
       gaps: [...SIDES.flatMap((side) => placeGaps(side, scans[side].gaps)), ...this.gaps],
     };
   }

@@ -85,8 +85,13 @@ function Table({ view, kept, selectRowsTab, model, state, frame }: BodyProps & T
             />
           ) : null}
           {showsFields ? (
-<FieldsTab model={model} state={state} frame={frame} selectRowsTab={selectRowsTab ?? (() => model.showFields(false))} />
-) : null}
+            <FieldsTab
+              model={model}
+              state={state}
+              frame={frame}
+              selectRowsTab={selectRowsTab ?? (() => model.showFields(false))}
+            />
+          ) : null}
           {/* The rows stay, out of sight, and so keep their position and the widths of their columns. */}
           <div class="list" inert={hasGroups || showsFields}>
             <Grid

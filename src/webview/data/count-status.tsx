@@ -46,7 +46,11 @@ export function CountLine({ model, state: { counted, known, isComplete }, frame:
 }
 
 /** Why nothing is counted, or which rows the groups lack. */
-export const CountNotes = ({ counted: { invalid, hint, warning } }: { readonly counted: Pick<Counted, "invalid" | "hint" | "warning"> }) => (
+export const CountNotes = ({
+  counted: { invalid, hint, warning },
+}: {
+  readonly counted: Pick<Counted, "invalid" | "hint" | "warning">;
+}) => (
   <>
     <Note icon="error" content={invalid} />
     <Note icon="info" content={hint} />

@@ -90,26 +90,29 @@ export function Toolbar({ model, state, frame, showsCount }: TableProps & { read
           meaning={search?.meaning ?? search?.kind ?? counted?.kind}
           words={words}
         />
-        {showsFields ? null : (<>
-        <input
-          class="go-to-row"
-          type="text"
-          inputMode="numeric"
-          placeholder={words.goToRow}
-          aria-label={words.goToRow}
-          onKeyDown={(event) => {
-            const row = Number(event.currentTarget.value.replace(/\D/g, ""));
-            if (event.key === "Enter" && row > 0) model.goTo(row - 1);
-          }}
-        />
-        <CountMenu fields={names} numericFields={names.filter((_, at) => columns[at]?.numeric)} {...countProps} />
-        <div class="tools-end">
-          {rows ? <span class="muted extent">{fill(rows.text, rows.value ?? "")}</span> : null}
-          {search && !showsGroups(state) ? (
-            <SearchLine model={model} state={state} search={search} frame={frame} />
-          ) : null}
-          <RunOnSpark model={model} state={state} frame={frame} />
-        </div></>)}
+        {showsFields ? null : (
+          <>
+            <input
+              class="go-to-row"
+              type="text"
+              inputMode="numeric"
+              placeholder={words.goToRow}
+              aria-label={words.goToRow}
+              onKeyDown={(event) => {
+                const row = Number(event.currentTarget.value.replace(/\D/g, ""));
+                if (event.key === "Enter" && row > 0) model.goTo(row - 1);
+              }}
+            />
+            <CountMenu fields={names} numericFields={names.filter((_, at) => columns[at]?.numeric)} {...countProps} />
+            <div class="tools-end">
+              {rows ? <span class="muted extent">{fill(rows.text, rows.value ?? "")}</span> : null}
+              {search && !showsGroups(state) ? (
+                <SearchLine model={model} state={state} search={search} frame={frame} />
+              ) : null}
+              <RunOnSpark model={model} state={state} frame={frame} />
+            </div>
+          </>
+        )}
       </div>
       {showsOptions({ state, frame }) ? <TextOptions model={model} frame={frame} /> : null}
       {counting || conditions.length ? (

@@ -22,7 +22,11 @@ export function Header({ rowItems, ...props }: LinesProps & { readonly rowItems?
       onAction={(action) => model.act(action, "")}
       onTab={(tab) => model.selectTab(tab)}
     >
-      {frame.body === "fields" ? <FieldsControls {...props} /> : frame.updates === "pushed" ? null : <UpdateControls {...props} />}
+      {frame.body === "fields" ? (
+        <FieldsControls {...props} />
+      ) : frame.updates === "pushed" ? null : (
+        <UpdateControls {...props} />
+      )}
       {recording ? (
         <span class="recording" title={recording.title}>
           <Icon name="record" />

@@ -20,7 +20,15 @@ import { PanelContext, type PanelInfo } from "./hooks";
 import { bindActions } from "./item-actions";
 import type { Line } from "./lines";
 import { MainTable } from "./main-table";
-import { hasGrid, inTrouble, listLines, type PanelModel, type PanelProps, type PanelState, type SavedState } from "./model";
+import {
+  hasGrid,
+  inTrouble,
+  listLines,
+  type PanelModel,
+  type PanelProps,
+  type PanelState,
+  type SavedState,
+} from "./model";
 import { OverviewSection } from "./overview";
 import { type FromGrid, PageModel } from "./page-model";
 import { type FromPanel, GRID_TAB, type ToPage } from "./protocol/messages";
@@ -134,7 +142,12 @@ function Panel({ model, state, frame }: PanelProps) {
       <MenuContext.Provider value={setMenu}>
         <main class={`panel ${side}`} ref={top} aria-label={frame.title}>
           <Header {...props} rowItems={gridItems} />
-          <GridTab view={pageModel.grid} kept={vscode} showsFields={frame.body === "gridFields"} selectRowsTab={() => model.selectTab(GRID_TAB)} />
+          <GridTab
+            view={pageModel.grid}
+            kept={vscode}
+            showsFields={frame.body === "gridFields"}
+            selectRowsTab={() => model.selectTab(GRID_TAB)}
+          />
           {menu ? <Menu menu={menu} onClose={closeMenu} /> : null}
         </main>
       </MenuContext.Provider>
@@ -161,8 +174,8 @@ function Panel({ model, state, frame }: PanelProps) {
             ) : sections ? (
               <Sections sections={sections} onAction={model.act} />
             ) : frame.body === "fields" ? (
-<FieldsTab model={model} state={state} frame={frame} />
-) : groups ? (
+              <FieldsTab model={model} state={state} frame={frame} />
+            ) : groups ? (
               <GroupTable
                 view={groups}
                 words={frame.words}

@@ -353,7 +353,10 @@ export class PanelController<S> {
   private narrow(condition: string): void {
     const { frame, choices } = this;
     const search = choices.search && { ...choices.search, count: undefined };
-    this.show({ ...filterByCondition(condition, frame?.filtering, { ...choices, search }), tab: frame?.tabs?.all[0]?.id });
+    this.show({
+      ...filterByCondition(condition, frame?.filtering, { ...choices, search }),
+      tab: frame?.tabs?.all[0]?.id,
+    });
   }
 
   /** The tab is passed on even if the page has chosen it, since the other page might choose another. */

@@ -43,7 +43,10 @@ const createGridTab = (id: string, label: Text, body: Frame["body"]): PageTab<Di
   exported: () => ({ header: [], lines: [] }),
 });
 
-const DATA_TABS = [createGridTab(TABS.rows, text("Rows"), "grid"), createGridTab(TABS.fields, text("Fields"), "gridFields")];
+const DATA_TABS = [
+  createGridTab(TABS.rows, text("Rows"), "grid"),
+  createGridTab(TABS.fields, text("Fields"), "gridFields"),
+];
 
 function createPage(
   context: OfferContext,

@@ -67,9 +67,10 @@ export class FieldsSubscription<S extends object> implements PanelSubscription<W
   }
 
   more(place: string, isAlways = false): void {
-    if (!this.joined) return this.rows?.more?.(place, isAlways);
-    this.fields.more(isAlways);
-    this.publish();
+    if (this.joined) {
+      this.fields.more(isAlways);
+      this.publish();
+    } else this.rows?.more?.(place, isAlways);
   }
 
   setVisibleRows(ids: readonly string[]): void {

@@ -19,33 +19,30 @@ export const createFieldsHost = ({ services: { observer }, report }: FeatureCont
 });
 
 /** Connects pages to the editor's settings, edits and other panels. */
-export function createPageHost(
-  context: FeatureContext,
-  lag: LagService,
-  showRange: PageHost["showRange"],
-): PageHost {
-const { observer, profiles, documents, sentRecords } = context.services;
-return {
-  ...createFieldsHost(context),
-  lag,
-  showRange,
-  lagIntervalMs: () => settings.interval(lagFeature),
-  mayPoll: ({ profile }) => settings.followsServer(profiles.byId(profile)?.production ?? false),
-  isProduction: ({ profile }) => profiles.byId(profile)?.production ?? false,
-  async runEdit(id, target, answers) {
-    const edit = findEdit(observer, target, id);
-    if (edit) await context.editor.run(edit, [target], answers);
-  },
-  async showLag(group) {
-    await commands.executeCommand(`${SECTION}.${lagFeature.show}`, toUri(group));
-  },
-  onDidSend: (listener) => sentRecords.onDidChange(listener),
-  onDidEdit(address, listener) {
-    const listening = documents.onDidChangeFile((events) => {
-      const changed = events.flatMap(({ uri }) => addressFromUriParts(uri) ?? []);
-      // Deleting a topic changes the list that had it.
-      if (changed.some((one) => containsAddress(address, one) || containsAddress(one, address))) listener();
-    });
-    return () => listening.dispose();
-  },
-};}
+export function createPageHost(context: FeatureContext, lag: LagService, showRange: PageHost["showRange"]): PageHost {
+  const { observer, profiles, documents, sentRecords } = context.services;
+  return {
+    ...createFieldsHost(context),
+    lag,
+    showRange,
+    lagIntervalMs: () => settings.interval(lagFeature),
+    mayPoll: ({ profile }) => settings.followsServer(profiles.byId(profile)?.production ?? false),
+    isProduction: ({ profile }) => profiles.byId(profile)?.production ?? false,
+    async runEdit(id, target, answers) {
+      const edit = findEdit(observer, target, id);
+      if (edit) await context.editor.run(edit, [target], answers);
+    },
+    async showLag(group) {
+      await commands.executeCommand(`${SECTION}.${lagFeature.show}`, toUri(group));
+    },
+    onDidSend: (listener) => sentRecords.onDidChange(listener),
+    onDidEdit(address, listener) {
+      const listening = documents.onDidChangeFile((events) => {
+        const changed = events.flatMap(({ uri }) => addressFromUriParts(uri) ?? []);
+        // Deleting a topic changes the list that had it.
+        if (changed.some((one) => containsAddress(address, one) || containsAddress(one, address))) listener();
+      });
+      return () => listening.dispose();
+    },
+  };
+}

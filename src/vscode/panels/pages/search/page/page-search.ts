@@ -23,7 +23,8 @@ import { findScope } from "./page-histogram";
 
 /** What a page needs of the editor. */
 export interface PageHost
-  extends FieldsHost, Pick<PageReadingParts, "lag" | "lagIntervalMs" | "isProduction" | "clock"> {
+  extends FieldsHost,
+    Pick<PageReadingParts, "lag" | "lagIntervalMs" | "isProduction" | "clock"> {
   /** Calls the listener when records were sent again, which their rows show. Returns a function that removes it. */
   onDidSend?(listener: () => void): () => void;
   /** Called when a hidden page begins to wait for a new match. */

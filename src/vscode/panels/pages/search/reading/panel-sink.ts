@@ -3,7 +3,9 @@ import { hiding } from "../../../../../features/search/hidden";
 import { type NameTest, narrowToNames } from "../../../../../features/search/name-pattern";
 
 /** What takes the matches of a panel's query instead of its rows, such as a count: the filter and sinks of its searches. */
-export class PanelSink<Sink extends SearchSink & { readonly filter: SearchFilter } = SearchSink & { filter: SearchFilter }> {
+export class PanelSink<
+  Sink extends SearchSink & { readonly filter: SearchFilter } = SearchSink & { filter: SearchFilter },
+> {
   readonly filter: SearchFilter;
   /** The number of items that the rules have hidden. */
   readonly hidden: () => number;
