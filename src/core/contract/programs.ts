@@ -104,9 +104,10 @@ export interface ContainerExit {
   readonly code?: number;
   /**
    * What has followed. The engine has "restarted" the container by itself, or a stop was part of a restart. It is
-   * "restarting" while the engine waits to do so, and "stopped" if the user has kept the engine from it.
+   * "restarting" while the engine waits to do so, and "stopped" if the user has kept the engine from it. That
+   * becomes "started" once the user starts it again.
    */
-  readonly sequel?: "restarted" | "restarting" | "stopped";
+  readonly sequel?: "restarted" | "restarting" | "stopped" | "started";
   /** The time of that stop, if it is known. */
   readonly stoppedAt?: number;
   /** True if nothing rules out a stop, at which a program may exit with any code. */

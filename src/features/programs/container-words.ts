@@ -1,6 +1,6 @@
 // The sentences about containers that both panels and the command line share.
 import type { ContainerExit, ContainerRun, Pause, Period } from "../../core/contract/programs";
-import { clockTime, duration, type Text, text } from "../../core/text";
+import { clockTime, duration, joinSentences, type Text, text } from "../../core/text";
 
 export interface ContainerEventLine {
   readonly at: number;
@@ -21,7 +21,7 @@ export const hasCrashed = ({ exit }: ContainerRun): boolean =>
 
 /** Whether the user has stopped the container, at the end of this run or while the engine waited to restart it. */
 export const isLeftStopped = ({ wasStopped, exit }: ContainerRun): boolean =>
-  wasStopped === true || exit?.sequel === "stopped";
+  wasStopped === true || exit?.sequel === "stopped" || exit?.sequel === "started";
 
 /** Whether a run has ended although nobody is known to have asked for that. */
 export const hasEndedByItself = ({ exit }: ContainerRun): boolean => exit !== undefined && exit.reason !== "stop";
@@ -44,6 +44,8 @@ export function describeExit({ name, exit }: ContainerRun): Text {
       return text("{0}, and is waiting to be restarted", words);
     case "stopped":
       return text("{0}, and was then stopped", words);
+    case "started":
+      return text("{0}, and was later started again", words);
     default:
       return words;
   }
@@ -53,7 +55,16 @@ export function describeExit({ name, exit }: ContainerRun): Text {
 export const describeTimedExit = (run: ContainerRun): Text =>
   text("At {0}, {1}.", clockTime(run.to ?? 0), describeExit(run));
 
-function nameExit(name: string, exit: ContainerExit | undefined): Text {
+/** What has become of a container, followed by the exit that the user has answered in that way. */
+export function describeSuccession({ id, exit }: ContainerRun, { id: presentId, name }: ContainerRun): Text {
+  const [present, earlier] =
+    id === presentId
+      ? [text("{0} has been started again.", name), text("Its earlier run")]
+      : [text("{0} has been replaced.", name), text("Its earlier container")];
+  return joinSentences(present, text("{0}.", nameExit(earlier, exit)));
+}
+
+function nameExit(name: Text | string, exit: ContainerExit | undefined): Text {
   switch (exit?.reason) {
     case "stop":
       return text("{0} was stopped", name);

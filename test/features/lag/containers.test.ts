@@ -4,6 +4,7 @@ import type { GroupSample } from "../../../src/core/contract/lag";
 import type { Program } from "../../../src/core/contract/programs";
 import { inSlices } from "../../../src/core/deadline";
 import { inEnglish } from "../../../src/core/text";
+import { CLAIM_ADVICE } from "../../../src/features/lag/advice";
 import { markPrograms } from "../../../src/features/lag/programs/mark-programs";
 import { applyToLag } from "../../../src/features/rules/apply-policy";
 import { FindingPolicy } from "../../../src/features/rules/policy";
@@ -217,5 +218,58 @@ describe("a group whose members run in containers", () => {
       readFinding(),
       /^worker keeps exiting\. worker-1 was killed for lack of memory.*Raise its memory limit/,
     );
+  });
+
+  describe("and read a stream", () => {
+    let oldestAt: number;
+
+    /** Each consumer has the host name of its container. */
+    async function watchStream(ms: number, ...workers: readonly (typeof first)[]): Promise<void> {
+      const members = workers.map(({ container: { id } }) => ({
+        id,
+        clientId: id.slice(0, 12),
+        host: "",
+        pending: 1n,
+      }));
+      const stream = { pending: 1n, isExact: true, lastDelivered: "1-0", consumers: members.length, length: 6n };
+      const entries = partition({ committed: 1n, end: 6n, queue: { stream, oldestAt } });
+      for (let left = ms; left > 0; left -= 5 * SECOND)
+        await sample(group([entries], { ...STABLE, kind: "stream", members }));
+    }
+
+    function readAnswer() {
+      const [{ verdict, containers } = assert.fail()] = apiLag(scenario.last ?? assert.fail()).groups;
+      return [containers?.notes.join(" "), verdict.cause?.text, verdict.cause?.fix ?? verdict.advice];
+    }
+
+    beforeEach(() => {
+      scenario = new Scenario(scenario.now + 5 * MINUTE);
+      oldestAt = scenario.now;
+    });
+
+    it("leads to the pending entries once a crashed worker has been started again", async () => {
+      await watchStream(5 * SECOND, first);
+      first.end(scenario.now + 50, "crash", true);
+      await watchStream(5 * SECOND, first);
+      start("worker-1", 5).end(scenario.now + SECOND).container.exit = { reason: "crash", code: 1, sequel: "started" };
+      await watchStream(5 * SECOND, first);
+      start("worker-1", 5);
+      await watchStream(MINUTE, first);
+      const note = "worker-1 has been started again. Its earlier run exited with code 1.";
+      assert.deepEqual(readAnswer(), [note, undefined, inEnglish(CLAIM_ADVICE)]);
+    });
+
+    it("does so too once its container has been replaced, unless the new one has crashed", async () => {
+      await watchStream(5 * SECOND, first);
+      first.end(scenario.now + 50, "memory").container.isRemoved = true;
+      const next = start("worker-1", 5);
+      next.container.id = "b".repeat(64);
+      await watchStream(MINUTE, first);
+      const note = "worker-1 has been replaced. Its earlier container was killed for lack of memory.";
+      assert.deepEqual(readAnswer(), [note, undefined, inEnglish(CLAIM_ADVICE)]);
+      next.end(scenario.now + 50);
+      await watchStream(5 * SECOND, first);
+      assert.equal(readAnswer()[1], "worker-1 exited with code 1.");
+    });
   });
 });

@@ -85,7 +85,7 @@ function isSilentStop(exit: Exit): boolean {
 
 function findSequel(exit: Exit): ContainerExit["sequel"] {
   const { facts, inspected, isRestarted, nextStart, stopEventAt, to } = exit;
-  if (stopEventAt !== undefined || isHeldDown(exit)) return "stopped";
+  if (stopEventAt !== undefined || isHeldDown(exit)) return nextStart === Infinity ? "stopped" : "started";
   if (nextStart === Infinity) return isRestarted || inspected?.phase === "restarting" ? "restarting" : undefined;
   const followsPolicy = isRestartDue(exit) !== false && nextStart - to <= BACKOFF.maxMs + MAX_START_MS;
   return isRestarted || (facts.restartSign === "state" && followsPolicy) ? "restarted" : undefined;

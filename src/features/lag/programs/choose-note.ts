@@ -3,6 +3,7 @@ import type { ContainerRun } from "../../../core/contract/programs";
 import { joinSentences, type Text, text } from "../../../core/text";
 import {
   describeExit,
+  describeSuccession,
   describeTimedExit,
   findOpenPause,
   hasCrashed,
@@ -28,7 +29,16 @@ export interface NoteParts extends GroupRuns {
   readonly lockWaits: readonly LockWait[];
 }
 
-const RULES = [findCrashLoop, findStop, findExit, findLockWait, findOwner, findAbsentee, findStrangeExit];
+const RULES = [
+  findCrashLoop,
+  findStop,
+  findExit,
+  findLockWait,
+  findAnsweredExit,
+  findOwner,
+  findAbsentee,
+  findStrangeExit,
+];
 
 export function chooseNote(parts: NoteParts): ContainerNote | undefined {
   for (const rule of RULES) {
@@ -44,20 +54,48 @@ const findLatest = (runs: readonly ContainerRun[]): ContainerRun | undefined =>
 const listRunsOf = (stays: readonly OwnStay[]): readonly ContainerRun[] =>
   stays.flatMap(({ program }) => program?.container ?? []);
 
-function findStop({ ownAction, stays }: NoteParts): ContainerNote | undefined {
+/** The latest run under a container's name, which Compose passes on to a replacement. */
+const findPresent = (run: ContainerRun, runs: readonly ContainerRun[]): ContainerRun =>
+  runs.findLast(({ name, service }) => name === run.name && service.key === run.service.key) ?? run;
+
+/** Whether the user has replaced the container since the end of a run, or has started it again. */
+function isAnswered(run: ContainerRun, runs: readonly ContainerRun[]): boolean {
+  const present = findPresent(run, runs);
+  if (present.id !== run.id) return true;
+  const since = runs.filter(({ id, from, exit }) => id === run.id && from >= run.from && exit);
+  return present.to === undefined && since.some(({ wasStopped, exit }) => wasStopped || exit?.sequel !== "restarted");
+}
+
+function findStop({ ownAction, stays, runs }: NoteParts): ContainerNote | undefined {
   const run = ownAction === "stop" ? findLatest(listRunsOf(stays).filter(({ wasStopped }) => wasStopped)) : undefined;
-  return run && { kind: "stop", text: text("{0}.", describeExit(run)), run };
+  if (!run) return undefined;
+  const present = findPresent(run, runs);
+  const isDown = present.to !== undefined;
+  return { kind: "stop", text: isDown ? text("{0}.", describeExit(run)) : describeSuccession(run, present), run };
 }
 
 /** An exit explains a member that Kafka has not yet dropped, the wait that it has left behind, or a group without any. */
-function findExit({ group, stays, runs, waits }: NoteParts): ContainerNote | undefined {
+function listExits({ group, stays, runs, waits }: NoteParts): readonly ContainerRun[] {
   const isKafka = group.sample.kind === "group";
   const lingering = isKafka ? stays.filter(({ leftAt }) => leftAt === undefined) : [];
   // A stream's entries stay with their consumer, while a partition passes to the next member.
   const involved = waits.flatMap((wait) => listInvolved(stays, wait).slice(isKafka ? -1 : 0));
   const deserted = group.facts.owners === "none" ? listLatestRuns(runs) : [];
-  const run = findLatest([...listRunsOf([...lingering, ...involved]), ...deserted].filter(hasEndedByItself));
-  if (!run || (!waits.length && !lingering.length && run.exit?.reason === "finished")) return undefined;
+  const ended = [...new Set([...listRunsOf([...lingering, ...involved]), ...deserted])].filter(hasEndedByItself);
+  const exits = [...ended, ...ended.map((run) => findPresent(run, runs)).filter(hasEndedByItself)];
+  const isHarmless = !waits.length && !lingering.length && findLatest(exits)?.exit?.reason === "finished";
+  return isHarmless ? [] : exits;
+}
+
+/** It has no cause, since the exit's advice may have been followed. What is left to do follows from the verdict. */
+function findAnsweredExit(parts: NoteParts): ContainerNote | undefined {
+  const run = parts.ownAction ? undefined : findLatest(listExits(parts));
+  return run && { kind: "owner", text: describeSuccession(run, findPresent(run, parts.runs)), run };
+}
+
+function findExit(parts: NoteParts): ContainerNote | undefined {
+  const run = findLatest(listExits(parts).filter((one) => !isAnswered(one, parts.runs)));
+  if (!run) return undefined;
   const [exit, advice] = [text("{0}.", describeExit(run)), chooseAdvice(run)];
   const cause = { id: "container-exit", text: exit, fix: addLogCommand(advice, run) };
   return { kind: "exit", text: exit, advice, cause, run };

@@ -70,6 +70,13 @@ describe("the runs of a container", () => {
     ["Docker", "a stop", "60 kill 15, 70 kill 9, 70.1 stop, 70.2 exit 137", ALWAYS, "was stopped"],
     ["Docker", "a stop by another signal", "60 kill 28, 61 exit 0, 61.1 stop", ALWAYS, "was stopped"],
     ["Docker", "a stop during the wait", "60 exit 4, 61 stop", ALWAYS, "exited with code 4, and was then stopped"],
+    [
+      "Docker",
+      "a start after that",
+      "60 exit 4, 61 stop, 62 start",
+      ALWAYS,
+      "exited with code 4, and was later started again",
+    ],
     ["Docker", "the program's own 143", "60 exit 143", {}, "exited with code 143"],
     [
       "Docker",

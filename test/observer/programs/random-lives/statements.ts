@@ -59,6 +59,8 @@ const SEQUELS: Readonly<Record<string, Claim>> = {
   ", and was restarted": (deed, worker) =>
     deed.isRestarted === true || worker.state !== "exited" || findNext(deed, worker) !== undefined,
   ", and is waiting to be restarted": ({ kind }, { state }) => kind === "loop" && state === "looping",
+  ", and was later started again": (deed, worker) =>
+    deed.kind === "stop" || findNext(deed, worker)?.kind === "stopWaiting",
   ", and was then stopped": (deed, worker) => deed.kind === "stop" || findNext(deed, worker)?.kind === "stopWaiting",
 };
 
