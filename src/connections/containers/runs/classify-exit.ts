@@ -44,7 +44,14 @@ export function classifyExit(evidence: RunEvidence, to: number, context: ExitCon
     return { reason: "stop", code, sequel: nextStart - to <= MAX_RESTART_MS ? "restarted" : undefined };
   const sequel = findSequel(exit);
   const mayBeStop = mayLackRequest(exit) && sequel !== "restarted" && sequel !== "restarting";
-  return { reason: findReason(exit, mayBeStop), code, sequel, stoppedAt, mayBeStop, isInLoop: isInLoop(exit, sequel) };
+  return {
+    reason: findReason(exit, mayBeStop, sequel),
+    code,
+    sequel,
+    stoppedAt,
+    mayBeStop,
+    isInLoop: isInLoop(exit, sequel),
+  };
 }
 
 /** Docker sends `stop` shortly before or after the exit that it causes. It also sends it alone, for a wait that it ends. */
@@ -91,7 +98,7 @@ function findSequel(exit: Exit): ContainerExit["sequel"] {
   return isRestarted || (facts.restartSign === "state" && followsPolicy) ? "restarted" : undefined;
 }
 
-function findReason(exit: Exit, mayBeStop: boolean): ContainerExit["reason"] {
+function findReason(exit: Exit, mayBeStop: boolean, sequel: ContainerExit["sequel"]): ContainerExit["reason"] {
   const { code, facts, inspected, outOfMemoryAt, status, to } = exit;
   if (code === undefined) return "unknown";
   if (code === 0) return "finished";
@@ -99,7 +106,8 @@ function findReason(exit: Exit, mayBeStop: boolean): ContainerExit["reason"] {
   if (sinceLack <= MAX_DEATH_MS) return code === KILLED && sinceLack <= TOLERANCE_MS ? "memory" : "childMemory";
   if (code !== KILLED) return mayBeStop && TERMINATED.includes(code) ? "stopOrKill" : "crash";
   // The flag has no time, so it may be that of a child long before.
-  if (outOfMemoryAt === undefined && inspected?.wasOutOfMemory) return "likelyMemory";
+  if (outOfMemoryAt === undefined && inspected?.wasOutOfMemory)
+    return mayBeStop && !sequel ? "stopOrMemory" : "likelyMemory";
   const mayLackMemory = !facts.reportsLackOfMemory && status?.hasMemoryLimit;
   if (mayBeStop) return mayLackMemory ? "stopOrMemory" : "stopOrKill";
   return mayLackMemory ? "likelyMemory" : "kill";

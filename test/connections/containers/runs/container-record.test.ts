@@ -149,7 +149,13 @@ describe("the runs of a container", () => {
     ["a stop that a policy proves", { ...FAILURE, exitCode: 1 }, "was stopped", false],
     ["the last of two tries", { ...FAILURE, maxRestarts: 2, restarts: 2, exitCode: 1 }, "exited with code 1", true],
     ["a restart that has failed", { ...ALWAYS, phase: "failed", restarts: 1, exitCode: 1 }, "exited with code 1", true],
-    ["no memory", { wasOutOfMemory: true }, "was killed, probably for lack of memory", true],
+    ["no memory, or a stop after a child had none", { wasOutOfMemory: true }, "was stopped or killed", false],
+    [
+      "no memory before a restart",
+      { ...WAITING, restarts: 1, wasOutOfMemory: true },
+      "was killed, probably for lack of memory, and is waiting to be restarted",
+      true,
+    ],
     ["a crash after a child had no memory", { wasOutOfMemory: true, exitCode: 5 }, "exited with code 5", true],
     [
       "a first end",
