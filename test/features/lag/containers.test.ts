@@ -271,5 +271,16 @@ describe("a group whose members run in containers", () => {
       await watchStream(5 * SECOND, first);
       assert.equal(readAnswer()[1], "worker-1 exited with code 1.");
     });
+
+    for (const [reason, code] of [
+      ["finished", 0],
+      ["crash", 1],
+    ] as const)
+      it(`allows that the exit code ${code} came from a stop whose events are gone`, async () => {
+        await watchStream(5 * SECOND, first);
+        first.end(scenario.now + 50).container.exit = { reason, code, mayBeStop: true };
+        await watchStream(MINUTE, first);
+        assert.match(readAnswer()[2] ?? "", /If you stopped it, start it again\./);
+      });
   });
 });

@@ -138,6 +138,10 @@ export function chooseAdvice({ exit }: ContainerRun, position?: Position): Text 
   if (exit?.reason === "stopOrKill") return text("The engine does not tell which. If you stopped it, start it again.");
   if (exit?.reason === "stopOrMemory")
     return text("The engine does not tell which. If nobody stopped it, it may have reached its memory limit.");
+  if (exit?.mayBeStop && !exit.sequel)
+    return exit.reason === "finished"
+      ? text("If you stopped it, start it again. Otherwise, check that its program keeps waiting for more work.")
+      : text("Look for the error in its log. If you stopped it, start it again.");
   if (exit?.reason === "finished") return text("Its program has ended. Check that it keeps waiting for more work.");
   return position
     ? text("It may fail on this record or a later one. Look for the error in its log.")
