@@ -86,7 +86,7 @@ export interface ContainerExit {
   /**
    * - "finished" has the code 0, and "crash" another one.
    * - "childMemory" follows a kill of one of its processes for lack of memory.
-   * - "kill" is a SIGKILL whose sender is unknown, and "likelyMemory" such a one with a sign of a lack of memory.
+   * - "kill" has the code of a SIGKILL, but no known sender. "likelyMemory" also has a sign of a lack of memory.
    * - "stopOrKill" is a signal that may have been the user's stop. With "stopOrMemory", it may also be a lack of memory.
    * - With "unknown", the engine no longer has the code.
    */

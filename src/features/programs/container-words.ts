@@ -81,8 +81,6 @@ function nameExit(name: Text | string, exit: ContainerExit | undefined): Text {
       return text("{0} was stopped or killed", name);
     case "likelyMemory":
       return text("{0} was killed, probably for lack of memory", name);
-    case "kill":
-      return text("{0} was killed", name);
     default:
       return exit?.code === undefined
         ? text("{0} exited", name)

@@ -138,6 +138,8 @@ export function chooseAdvice({ exit }: ContainerRun, position?: Position): Text 
   if (exit?.reason === "stopOrKill") return text("The engine does not tell which. If you stopped it, start it again.");
   if (exit?.reason === "stopOrMemory")
     return text("The engine does not tell which. If nobody stopped it, it may have reached its memory limit.");
+  if (exit?.reason === "kill")
+    return text("That code usually means a SIGKILL. If nothing has sent one, look for the error in its log.");
   if (exit?.mayBeStop && !exit.sequel)
     return exit.reason === "finished"
       ? text("If you stopped it, start it again. Otherwise, check that its program keeps waiting for more work.")

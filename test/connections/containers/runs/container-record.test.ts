@@ -95,7 +95,7 @@ describe("the runs of a container", () => {
     ["Docker", "a crash after a reload", "59 kill 1, 60 exit 2", {}, "exited with code 2"],
     ["Docker", "no memory", "60 outOfMemory, 60.1 exit 137", {}, "was killed for lack of memory"],
     ["Docker", "a crash long after a child had no memory", "5 outOfMemory, 60 exit 1", {}, "exited with code 1"],
-    ["Docker", "a kill before the back-off has ended", "60 exit 137", ALWAYS, "was killed"],
+    ["Docker", "a kill from outside, or the program's own 137", "60 exit 137", ALWAYS, "exited with code 137"],
     ["Podman", "a crash", "60 exit 1, 60.1 restart, 60.2 start", ALWAYS, "exited with code 1, and was restarted"],
     ["Podman", "a restart", "60 restart, 60.1 exit 137, 60.3 start", ALWAYS, "was restarted on request"],
     ["Podman", "a stop without its event", "60 exit 137, 65 start", ALWAYS, "was stopped"],

@@ -43,7 +43,6 @@ const CLAIMS: readonly (readonly [RegExp, Claim, "unsure"?])[] = [
     (deed, worker) => deed.kind === "memory" || deed.kind === "signal" || followsLostChild(deed, worker),
     "unsure",
   ],
-  [/^was killed$/, ({ kind }) => kind === "signal" || kind === "memory"],
   [/^exited with code (\d+)$/, (deed, _worker, code) => deed.code === code],
   [
     /^exited with code (\d+) after one of its processes was killed for lack of memory$/,
