@@ -282,5 +282,12 @@ describe("a group whose members run in containers", () => {
         await watchStream(MINUTE, first);
         assert.match(readAnswer()[2] ?? "", /If you stopped it, start it again\./);
       });
+
+    it("does not let the pause of one replica excuse the earlier crash of another", async () => {
+      first.container.pauses = [{ from: scenario.now - MINUTE }];
+      second.end(scenario.now - MINUTE);
+      await watchStream(MINUTE, first, second);
+      assert.deepEqual([scenario.group().ownAction, readAnswer()[1]], [undefined, "worker-2 exited with code 1."]);
+    });
   });
 });

@@ -8,6 +8,7 @@ import {
   findOpenPause,
   hasCrashed,
   hasEndedByItself,
+  isLeftStopped,
   listLatestRuns,
 } from "../../programs/container-words";
 import { LIMITS } from "../facts";
@@ -75,13 +76,17 @@ function findStop({ ownAction, stays, runs }: NoteParts): ContainerNote | undefi
 }
 
 /** An exit explains a member that Kafka has not yet dropped, the wait that it has left behind, or a group without any. */
-function listExits({ group, stays, runs, waits }: NoteParts): readonly ContainerRun[] {
+function listExits({ group, ownAction, stays, runs, waits }: NoteParts): readonly ContainerRun[] {
   const isKafka = group.sample.kind === "group";
   const lingering = isKafka ? stays.filter(({ leftAt }) => leftAt === undefined) : [];
   // A stream's entries stay with their consumer, while a partition passes to the next member.
   const involved = waits.flatMap((wait) => listInvolved(stays, wait).slice(isKafka ? -1 : 0));
   const deserted = group.facts.owners === "none" ? listLatestRuns(runs) : [];
-  const ended = [...new Set([...listRunsOf([...lingering, ...involved]), ...deserted])].filter(hasEndedByItself);
+  // A replica that had not crashed would do the work of one that is paused or stopped.
+  const isExcused = ownAction === "pause" || ownAction === "stop";
+  const crashed = isExcused ? listLatestRuns(runs).filter((run) => hasCrashed(run) && !isLeftStopped(run)) : [];
+  const suspects = new Set([...listRunsOf([...lingering, ...involved]), ...deserted, ...crashed]);
+  const ended = [...suspects].filter(hasEndedByItself);
   const exits = [...ended, ...ended.map((run) => findPresent(run, runs)).filter(hasEndedByItself)];
   const isHarmless = !waits.length && !lingering.length && findLatest(exits)?.exit?.reason === "finished";
   return isHarmless ? [] : exits;
