@@ -199,7 +199,7 @@ describe("consumer lag in the workbench", () => {
       await eventually(
         "the loop",
         async () => (await card.textContent()) ?? "",
-        (text) => /offset 111, where it keeps restarting.*NaN/s.test(text),
+        (text) => /offset 111 in spite of restarts.*NaN/s.test(text),
       );
       await eventually("its event", detailsText, (text) => /What Happened.*left and rejoined \d+ times/.test(text));
       await card.getByRole("button", { name: "Skip Next Record…" }).click();

@@ -129,6 +129,19 @@ describe("a group whose members run in containers", () => {
     assert.equal(readRow(), "Stopped (error)");
   });
 
+  it("does not say that a worker keeps restarting once it is stopped", async () => {
+    first.end(scenario.now + 50, "stop");
+    for (const letter of "bcdefghi") {
+      second.end(scenario.now + 50, "crash", true);
+      second = start("worker-2", 6);
+      await watch(10 * SECOND, [`6${letter}`, 1, 1], [`6${letter}`, 1, 2]);
+    }
+    second.end(scenario.now + 50, "stop");
+    await watch(20 * SECOND, [undefined, 1, 1], [undefined, 1, 2]);
+    const [{ verdict } = assert.fail()] = apiLag(scenario.last ?? assert.fail()).groups;
+    assert.match(verdict.text, /Stalled at offset 1 in spite of restarts;/);
+  });
+
   it("counts no exit of a worker that was started before its broker served", async () => {
     for (const run of [first, second]) run.end(scenario.now, "stop");
     programs[0] = contained("server", 1, 2).end(scenario.now, "stop");

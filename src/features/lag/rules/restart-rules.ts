@@ -93,7 +93,7 @@ export const CRASH_LOOP: Rule = {
   text: (facts) =>
     joinSentences(
       text(
-        "Stalled at offset {0}, where it keeps restarting; {1}.",
+        "Stalled at offset {0} in spite of restarts; {1}.",
         count(facts.sample.committed ?? 0n),
         formatBacklog(facts),
       ),
@@ -124,7 +124,7 @@ export const REPEATING_LOOP: Rule = {
   text: (facts) =>
     joinSentences(
       text(
-        "Never gets beyond offset {0}, and keeps starting over; {1}.",
+        "Never gets beyond offset {0}, although it has started over; {1}.",
         count(facts.seen?.ceiling?.offset ?? 0n),
         formatBacklog(facts),
       ),
