@@ -302,5 +302,14 @@ describe("a group whose members run in containers", () => {
       await watchStream(MINUTE, first, second);
       assert.deepEqual([scenario.group().ownAction, readAnswer()[1]], [undefined, "worker-2 exited with code 1."]);
     });
+
+    it("names the crash of its last worker at the first look", async () => {
+      first.end(scenario.now - MINUTE, "stop");
+      await watchStream(5 * SECOND, first);
+      assert.equal(readAnswer()[1], undefined);
+      second.end(scenario.now + 50);
+      await watchStream(5 * SECOND, first);
+      assert.deepEqual([scenario.group().verdict.state, readAnswer()[1]], ["UNKNOWN", "worker-2 exited with code 1."]);
+    });
   });
 });

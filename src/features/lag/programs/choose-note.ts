@@ -81,10 +81,13 @@ function listExits({ group, ownAction, stays, runs, waits }: NoteParts): readonl
   const lingering = isKafka ? stays.filter(({ leftAt }) => leftAt === undefined) : [];
   // A stream's entries stay with their consumer, while a partition passes to the next member.
   const involved = waits.flatMap((wait) => listInvolved(stays, wait).slice(isKafka ? -1 : 0));
-  const deserted = group.facts.owners === "none" ? listLatestRuns(runs) : [];
+  const latest = listLatestRuns(runs);
+  // A stream keeps its consumers after their containers have exited.
+  const areDown = stays.every(({ leftAt }) => leftAt !== undefined) && latest.every(({ to }) => to !== undefined);
+  const deserted = group.facts.owners === "none" || (!isKafka && areDown && group.lag.total) ? latest : [];
   // A replica that had not crashed would do the work of one that is paused or stopped.
   const isExcused = ownAction === "pause" || ownAction === "stop";
-  const crashed = isExcused ? listLatestRuns(runs).filter((run) => hasCrashed(run) && !isLeftStopped(run)) : [];
+  const crashed = isExcused ? latest.filter((run) => hasCrashed(run) && !isLeftStopped(run)) : [];
   const suspects = new Set([...listRunsOf([...lingering, ...involved]), ...deserted, ...crashed]);
   const ended = [...suspects].filter(hasEndedByItself);
   const exits = [...ended, ...ended.map((run) => findPresent(run, runs)).filter(hasEndedByItself)];
