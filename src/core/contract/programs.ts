@@ -86,7 +86,7 @@ export interface ContainerExit {
   /**
    * - "finished" has the code 0, and "crash" another one.
    * - "childMemory" follows a kill of one of its processes for lack of memory.
-   * - "kill" is a SIGKILL whose sender is unknown, and "likelyMemory" such a one with a sign of a lack of memory.
+   * - "kill" has the code of a SIGKILL, but no known sender. "likelyMemory" also has a sign of a lack of memory.
    * - "stopOrKill" is a signal that may have been the user's stop. With "stopOrMemory", it may also be a lack of memory.
    * - With "unknown", the engine no longer has the code.
    */
@@ -104,9 +104,10 @@ export interface ContainerExit {
   readonly code?: number;
   /**
    * What has followed. The engine has "restarted" the container by itself, or a stop was part of a restart. It is
-   * "restarting" while the engine waits to do so, and "stopped" if the user has kept the engine from it.
+   * "restarting" while the engine waits to do so, and "stopped" if the user has kept the engine from it. That
+   * becomes "started" once the user starts it again.
    */
-  readonly sequel?: "restarted" | "restarting" | "stopped";
+  readonly sequel?: "restarted" | "restarting" | "stopped" | "started";
   /** The time of that stop, if it is known. */
   readonly stoppedAt?: number;
   /** True if nothing rules out a stop, at which a program may exit with any code. */

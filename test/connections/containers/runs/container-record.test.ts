@@ -70,6 +70,13 @@ describe("the runs of a container", () => {
     ["Docker", "a stop", "60 kill 15, 70 kill 9, 70.1 stop, 70.2 exit 137", ALWAYS, "was stopped"],
     ["Docker", "a stop by another signal", "60 kill 28, 61 exit 0, 61.1 stop", ALWAYS, "was stopped"],
     ["Docker", "a stop during the wait", "60 exit 4, 61 stop", ALWAYS, "exited with code 4, and was then stopped"],
+    [
+      "Docker",
+      "a start after that",
+      "60 exit 4, 61 stop, 62 start",
+      ALWAYS,
+      "exited with code 4, and was later started again",
+    ],
     ["Docker", "the program's own 143", "60 exit 143", {}, "exited with code 143"],
     [
       "Docker",
@@ -88,7 +95,7 @@ describe("the runs of a container", () => {
     ["Docker", "a crash after a reload", "59 kill 1, 60 exit 2", {}, "exited with code 2"],
     ["Docker", "no memory", "60 outOfMemory, 60.1 exit 137", {}, "was killed for lack of memory"],
     ["Docker", "a crash long after a child had no memory", "5 outOfMemory, 60 exit 1", {}, "exited with code 1"],
-    ["Docker", "a kill before the back-off has ended", "60 exit 137", ALWAYS, "was killed"],
+    ["Docker", "a kill from outside, or the program's own 137", "60 exit 137", ALWAYS, "exited with code 137"],
     ["Podman", "a crash", "60 exit 1, 60.1 restart, 60.2 start", ALWAYS, "exited with code 1, and was restarted"],
     ["Podman", "a restart", "60 restart, 60.1 exit 137, 60.3 start", ALWAYS, "was restarted on request"],
     ["Podman", "a stop without its event", "60 exit 137, 65 start", ALWAYS, "was stopped"],
@@ -142,7 +149,13 @@ describe("the runs of a container", () => {
     ["a stop that a policy proves", { ...FAILURE, exitCode: 1 }, "was stopped", false],
     ["the last of two tries", { ...FAILURE, maxRestarts: 2, restarts: 2, exitCode: 1 }, "exited with code 1", true],
     ["a restart that has failed", { ...ALWAYS, phase: "failed", restarts: 1, exitCode: 1 }, "exited with code 1", true],
-    ["no memory", { wasOutOfMemory: true }, "was killed, probably for lack of memory", true],
+    ["no memory, or a stop after a child had none", { wasOutOfMemory: true }, "was stopped or killed", false],
+    [
+      "no memory before a restart",
+      { ...WAITING, restarts: 1, wasOutOfMemory: true },
+      "was killed, probably for lack of memory, and is waiting to be restarted",
+      true,
+    ],
     ["a crash after a child had no memory", { wasOutOfMemory: true, exitCode: 5 }, "exited with code 5", true],
     [
       "a first end",

@@ -43,7 +43,6 @@ const CLAIMS: readonly (readonly [RegExp, Claim, "unsure"?])[] = [
     (deed, worker) => deed.kind === "memory" || deed.kind === "signal" || followsLostChild(deed, worker),
     "unsure",
   ],
-  [/^was killed$/, ({ kind }) => kind === "signal" || kind === "memory"],
   [/^exited with code (\d+)$/, (deed, _worker, code) => deed.code === code],
   [
     /^exited with code (\d+) after one of its processes was killed for lack of memory$/,
@@ -59,6 +58,8 @@ const SEQUELS: Readonly<Record<string, Claim>> = {
   ", and was restarted": (deed, worker) =>
     deed.isRestarted === true || worker.state !== "exited" || findNext(deed, worker) !== undefined,
   ", and is waiting to be restarted": ({ kind }, { state }) => kind === "loop" && state === "looping",
+  ", and was later started again": (deed, worker) =>
+    deed.kind === "stop" || findNext(deed, worker)?.kind === "stopWaiting",
   ", and was then stopped": (deed, worker) => deed.kind === "stop" || findNext(deed, worker)?.kind === "stopWaiting",
 };
 
