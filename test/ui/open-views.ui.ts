@@ -153,7 +153,7 @@ describe("what is open follows", () => {
     await panel.has("no record", (rows) => !rows.flat().some((cell) => cell.includes("ride")));
     await workbench.runCommand("Kafka: Delete Topic…");
     await workbench.dialog("Delete");
-    await pageShows(/does not exist|no topic|not found/i)();
+    await pageShows(`There is no topic ${TOPIC}`)();
     await workbench.picture("deleted-topic");
     await closeAll();
   });
@@ -164,7 +164,7 @@ describe("what is open follows", () => {
     await workbench.runCommand("HDFS: Delete File or Directory…");
     await workbench.quickInput.pick("To the trash");
     await workbench.dialog("Move to Trash");
-    await pageShows(/does not exist|nothing at/i)();
+    await pageShows(/Nothing was found at .*moved\.parquet/)();
     await closeAll();
   });
 
