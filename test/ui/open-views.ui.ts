@@ -79,7 +79,6 @@ describe("what is open follows", () => {
   const closeAll = async () => {
     await workbench.runCommand("View: Close All Editors");
     await hasTabs();
-    assert.equal(await workbench.page.locator(".notification-list-item .codicon-error").count(), 0);
   };
 
   const KEY = {
@@ -138,6 +137,7 @@ describe("what is open follows", () => {
         await eventually(async () => assert.equal(await read(), "on the road again"));
         await workbench.page.locator(".tab.dirty").waitFor({ state: "detached" });
       }
+      assert.equal(await workbench.page.locator(".notification-list-item .codicon-error").count(), 0);
       await closeAll();
     });
 
