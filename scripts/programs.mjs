@@ -160,14 +160,14 @@ export const PROGRAMS = [
   {
     id: "runc",
     name: "runc, catatonit, iptables and iproute2",
-    look: absentHelpers("runc", "catatonit", "iptables", "ip"),
+    look: absentWithHelpers("catatonit", "runc", "iptables", "ip"),
     debian: ["runc", "catatonit", "iptables", "iproute2"],
     brew: "runc",
   },
   {
     id: "podman",
     name: "Podman with Netavark",
-    look: absentHelpers("podman", "netavark", "aardvark-dns"),
+    look: absentWithHelpers("podman", "netavark", "aardvark-dns"),
     // Podman only recommends the last two, and would choose crun.
     debian: ["podman", "runc", "netavark", "aardvark-dns"],
     brew: "podman",
@@ -290,12 +290,13 @@ function redisProblem() {
 
 /**
  * An engine's helpers are not on the PATH, and after `sudo` the administrator's commands may not be either.
- * @param {string[]} names
+ * @param {string} program
+ * @param {string[]} helpers
  */
-function absentHelpers(...names) {
+function absentWithHelpers(program, ...helpers) {
   const folders = ["/usr/sbin", "/usr/lib/podman", "/usr/libexec/podman"];
   const isInstalled = (name) => onPath(name) || folders.some((folder) => isExecutable(join(folder, name)));
-  return () => (names.every(isInstalled) ? undefined : "");
+  return () => absent(program)() ?? (helpers.every(isInstalled) ? undefined : "");
 }
 
 /** A venv brings a pip of its own. */

@@ -84,8 +84,8 @@ describe("the menu of a row", () => {
     });
   }
 
-  it("has at most ten entries for a profile, and one for a favorite", () => {
-    assert.deepEqual(listEntries({ view, viewItem: "favorite" }), ["removeFavorite"]);
+  it("has at most ten entries for a profile, and two for a favorite", () => {
+    assert.deepEqual(listEntries({ view, viewItem: "favorite" }), ["renameFavorite", "removeFavorite"]);
     assertShort({ view, viewItem: "profile user" });
     assert.ok(listEntries({ view, viewItem: "profile user" }).includes("allowEditing"));
     assert.ok(!listEntries({ view, viewItem: "profile user editable" }).includes("allowEditing"));

@@ -22,7 +22,7 @@ async function connect(containers: readonly ContainerSpec[], ports = [6379]) {
   const check = async () => (world.isSilent ? fail("timeout") : []);
   const open = async () => ({ check, close: async () => {} }) as unknown as Session;
   const servers = () => ports.map((port) => ({ host: "LocalHost", port }) as Server);
-  const engine = { list: async () => toContainers(...world.containers) };
+  const engine = { maker: "Docker", list: async () => toContainers(...world.containers) };
   const pool = new SessionPool([{ ...redis, open, servers }], {
     timeout: () => TIMEOUT_MS,
     setting: (_system, _name, fallback) => fallback,

@@ -1,9 +1,9 @@
 import { commands, type Uri } from "vscode";
 import type { CarriedView } from "../../webview/data/protocol";
 import { pickCounterpart } from "../command-kit/pick-counterpart";
+import { carryView } from "../documents/carried-views";
 import type { Services } from "../services";
 import { addressOfUri, toUri } from "../uris";
-import { carryView } from "./carried-views";
 
 /** Opens a server's data file in another profile. @param editor The ID of the custom editor that shows it. */
 export async function switchTableProfile(

@@ -14,7 +14,7 @@ import {
 import { addressFromUriParts, containsAddress, uriPath } from "../../core/address";
 import type { Departure } from "../../core/contract/edit";
 import { findDestination } from "../../core/edits/departures";
-import { carryView, findView } from "../data/carried-views";
+import { carryView, findView } from "../documents/carried-views";
 import type { DocumentCache } from "../documents/document-cache";
 import { sourceUri } from "../uris";
 

@@ -15,7 +15,10 @@ describe("the columns of a directory", () => {
           return "number";
         },
       };
-      layout.bind({ columns: [column] } as unknown as Table, { path, keys: new Map() } as unknown as Part);
+      layout.bind(
+        { format: ["csv"], columns: [column] } as unknown as Table,
+        { path, keys: new Map() } as unknown as Part,
+      );
     }
     assert.deepEqual([...asked], ["a.csv"]);
   });

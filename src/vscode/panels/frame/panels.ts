@@ -19,7 +19,7 @@ import { EVERYTHING } from "../../../webview/panel/search/choices";
 import { copyText } from "../../command-kit/copy-value";
 import { findEverywhere } from "../../command-kit/find-everywhere";
 import { pickCounterpart } from "../../command-kit/pick-counterpart";
-import { carryView, findView } from "../../data/carried-views";
+import { carryView, findView } from "../../documents/carried-views";
 import { localize, reader } from "../../localize";
 import { applyRemedy, askMapping } from "../../notifications";
 import { buildChip, buildSwitchChip } from "../../profiles/profile-chip";

@@ -8,7 +8,7 @@ import type { Subject } from "../../../../observer/compare/subject";
 import { isLocalAddress } from "../../../../observer/local-files/addresses";
 import type { SearchChoices } from "../../../../webview/panel/protocol/search";
 import { EVERYTHING } from "../../../../webview/panel/search/choices";
-import { carryView } from "../../../data/carried-views";
+import { carryView } from "../../../documents/carried-views";
 import { escapeMarkup } from "../../../escape-markup";
 import { openRow, SHOW_DIRECTORY, SHOW_ROWS, TABLE_EDITOR, toUri } from "../../../uris";
 import type { FeatureHost } from "../../frame/context";
