@@ -31,7 +31,12 @@ describe("the line about a profile's trouble", () => {
   it("counts the states of all connections, and leads to the worst row of each", () => {
     const results = [groups(judged("FALLING_BEHIND"), judged("OK")), groups(judged("STALLED"))];
     assert.equal(say(...results), "error: 1 stalled · 1 falling behind");
-    assert.deepEqual(summarize(...results)?.target, { connection: root("dev", "c1"), id: "stalled", state: "STALLED", others: [{ connection: root("dev", "c0"), id: "falling_behind", state: "FALLING_BEHIND" }] });
+    assert.deepEqual(summarize(...results)?.target, {
+      connection: root("dev", "c1"),
+      id: "stalled",
+      state: "STALLED",
+      others: [{ connection: root("dev", "c0"), id: "falling_behind", state: "FALLING_BEHIND" }],
+    });
   });
 
   it("says how long groups have been stalled, unless that is only a lower bound", () => {
