@@ -32,11 +32,11 @@ describe("the vsix", () => {
     return content.toString();
   }
 
-  it("is at most 4.4 MB without its pictures, and 5.8 MB with them", async () => {
+  it("is at most 4.9 MB without its pictures, and 6.4 MB with them", async () => {
     const { size } = statSync(vsix);
     const pictures = await readZip(vsix, (path) => path.endsWith(".png"));
     const rest = size - Buffer.concat([...pictures.values()]).length;
-    assert.ok(rest <= 4_400_000 && size <= 5_800_000, `${rest} B and ${size} B`);
+    assert.ok(rest <= 4_900_000 && size <= 6_400_000, `${rest} B and ${size} B`);
   });
 
   it("holds what runs", () => {

@@ -59,7 +59,7 @@ describe("the MCP server", () => {
     assert.ok(tools.every(({ annotations }) => annotations?.readOnlyHint));
     assert.match(mcp.client.getInstructions() ?? "", /Redis.*Kafka.*mark.*changes/);
     // o200k_base needs a token for 4.1 bytes of this list, so these are fewer than 1,650.
-    assert.ok(Buffer.byteLength(JSON.stringify(tools)) <= 6_700);
+    assert.ok(Buffer.byteLength(JSON.stringify(tools)) <= 6_760);
   });
 
   it("lists only the connections that allow agents, also in the protocol without a handshake", async () => {

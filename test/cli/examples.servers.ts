@@ -67,7 +67,7 @@ describe("the Redis examples of the README, the manual and --help", () => {
 
   /** Replaces only the port, the file, the sampling time and the user's own program. */
   function toArguments(example: string): readonly string[] {
-    const line = example.replace(/localhost(:6379)?/, `127.0.0.1:${server.port}`).replace(/--for \w+/, "--for 1s");
+    const line = example.replace(/localhost(:6379)?/g, `127.0.0.1:${server.port}`).replace(/--for \w+/, "--for 1s");
     const words = [...line.matchAll(/'([^']*)'|\S+/g)].map(([word, quoted = word]) =>
       /^\w+\.(jsonl?|redis|txt|baseline\.yaml)$/.test(word) ? join(folder, word) : quoted,
     );
