@@ -79,7 +79,7 @@ describe("the conversation with a Data view", () => {
       return counted.type === "counted" ? counted : assert.fail();
     };
     const [oslo = assert.fail()] = (await count("address.city")).view?.groups ?? [];
-    assert.deepEqual([oslo.values, oslo.count, oslo.figures], [["Oslo"], 2, ["2", "0", "2"]]);
+    assert.deepEqual([oslo.values, oslo.count, oslo.figures], [["Oslo"], 2, ["2", "0", "2", "1.00"]]);
     const group = openGroup({ by: ["address.city"], onlyDuplicates: false }, oslo);
     const found = await ask({ type: "search", text: "", from: 0, count: group }, ({ type }) => type === "found");
     assert.deepEqual(found.type === "found" && found.rows.map(({ index }) => index), [0, 2]);

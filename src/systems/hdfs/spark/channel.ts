@@ -30,6 +30,7 @@ const describeMethod = (name: SparkMethod) =>
 /** A connection that has got a GOAWAY finishes the calls that it has accepted, and takes no new ones. */
 interface Link {
   readonly http: ClientHttp2Session;
+  readonly socket: Socket;
   isRetired: boolean;
 }
 
@@ -103,7 +104,11 @@ export class Channel {
 
   close(): void {
     this.isClosed = true;
-    for (const { http } of this.links) http.destroy();
+    for (const { http, socket } of this.links) {
+      http.destroy();
+      // After a GOAWAY, Node 22 waits for the server to close it.
+      socket.destroy();
+    }
   }
 
   private async redial(signal: AbortSignal): Promise<void> {
@@ -116,7 +121,7 @@ export class Channel {
     const http = connect(this.origin, { createConnection: () => socket, settings }, () => {
       if (!http.destroyed) http.setLocalWindowSize(WINDOW_BYTES);
     });
-    const link: Link = { http, isRetired: false };
+    const link: Link = { http, socket, isRetired: false };
     this.links.add(link);
     // Each call gets the error too.
     http.on("error", () => {}).once("close", () => this.links.delete(link));
