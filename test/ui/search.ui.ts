@@ -58,7 +58,7 @@ describe("searching in the workbench", () => {
   const pageTab = (name: RegExp) => panel.frame.getByRole("tab", { name });
   const detailsMenu = async (name: string) => {
     await panel.button("Other Actions").click();
-    await panel.frame.getByRole("menuitem", { name }).click();
+    await panel.frame.getByRole("menuitem", { name, exact: true }).click();
   };
   const headers = () => panel.frame.locator("main .list thead th .sort").allInnerTexts();
 

@@ -157,7 +157,7 @@ describe("the sidebar", () => {
 
   it("keeps commands out of the palette that have nothing to act on", async () => {
     for (const [typed, listed, absent] of [
-      ["Kafka: Show", "Kafka: Show Brokers", /Schemas|Connectors/],
+      ["Kafka: Con", "Kafka: Consumer Lag", /Schemas|Connectors/],
       ["Cluster Observer: Clear", "Cluster Observer: Clear Filter", /Clear Mark/],
     ] as const) {
       await workbench.openPalette();
