@@ -193,7 +193,15 @@ describe("an agent", () => {
     const hurried = { toLink: formatAddress, toParts: splitUri, isAgent: true, maxSearchMs: 0 };
     const count = (cursor?: unknown) =>
       runOperation(observer, hurried, "count", `${DB}/many:/`, { by: ["n"], allowTrace: true, cursor });
-    let result = await count();
+    // A fast machine would count all keys in the first step. Each pause begins when the one before has ended.
+    let isSlow = true;
+    const pausing = (async () => {
+      while (isSlow) await redis.call("CLIENT", "PAUSE", 300);
+    })();
+    let result = await count().finally(() => {
+      isSlow = false;
+    });
+    await pausing;
     assert.ok(!result.complete && "cursor" in result);
     while ("cursor" in result) result = await count(result.cursor);
     assert.deepEqual([result.complete, result.groups.map((group) => group.count)], [true, [30_000, 30_000]]);
