@@ -1,24 +1,22 @@
 import type { ApiCount } from "../../api";
 import type { Address } from "../../core/address";
-import type { Coverage } from "../../core/contract/coverage";
-import type { ReadSource } from "../../core/contract/read-source";
 import { addCoverage, coverageOf, gap } from "../../core/coverage";
 import { formatReason, isFailure } from "../../core/failure";
-import { type Text, text } from "../../core/text";
+import { text } from "../../core/text";
 import { nameOption } from "../../core/wording/advice";
 import { Counter } from "../../features/count/counter";
 import type { Group } from "../../features/count/groups";
 import { explainKeyFields } from "../../features/search/key-field-hints";
-import { type CountedPlace, countPlace } from "../count/count-place";
-import { keepCount, type PartialCount, takeCount } from "../count/paused-counts";
+import { type CountedPlace, type CountRequest, countPlace } from "../count/count-place";
+import { type PartialCount, takeCount } from "../count/paused-counts";
 import { listPlaces } from "../search/profile-places";
 import type { Query } from "../search/query";
 import { checkRangeOfRecord } from "../search/ranges";
 import { findLevels } from "../search/scope";
-import { type Call, chooseExport, listenForLimit, listenToRead } from "./call";
+import { type Call, chooseExport, listenForLimit } from "./call";
 import { apiCoverage, apiOrigin } from "./completeness";
-import { decideTrace } from "./decide-trace";
 import type { CountInput } from "./query-input";
+import { type ReadSoFar, readPlaces } from "./read-places";
 import { runQuery } from "./run-query";
 
 const CUT = gap(text("Only the largest groups are listed. For more, raise {0}.", nameOption("limit")));
@@ -74,41 +72,16 @@ async function countQuery(call: Call, query: Query, input: CountInput, endsAt: n
   counter.groups.onLimit = listenForLimit({ frontEnd, render });
   // Without `by`, there is one group even if nothing matches.
   if (!by.length) counter.groups.add([], 0);
-  let finished: Coverage = { read: 0, of: 0, gaps: [] };
-  let origin: ReadSource | undefined;
-  let hint: Text | undefined;
   const places = listPlaces(observer, address, screen);
-  const left = [...places];
-  let resume: CountedPlace["resume"];
 
-  async function begin(place: Address, until: number, signal: AbortSignal): Promise<CountedPlace> {
-    const mayTrace = await decideTrace({ observer, frontEnd, signal }, place, allowTrace);
-    const request = { query, endsAt: until, allowTrace: mayTrace, ...listenToRead(call), screen };
-    return countPlace(observer, place, counter, request, signal, mask).catch((error: unknown): CountedPlace => {
+  const read = (place: Address, request: CountRequest, signal: AbortSignal) =>
+    countPlace(observer, place, counter, request, signal, mask).catch((error: unknown): CountedPlace => {
       // A system that has nothing to count does not end the count of a whole profile.
       if (places.length === 1 || !isFailure(error) || error.code !== "unsupported") throw error;
       return { coverage: coverageOf(0, gap(formatReason(error))) };
     });
-  }
 
-  async function proceed(until: number, signal: AbortSignal): Promise<PartialCount> {
-    for (let place = left[0]; place; place = left[0]) {
-      const counted = await (resume ? resume(until, signal) : begin(place, until, signal));
-      const coverage = addCoverage(finished, screen?.screenCoverage(counted.coverage) ?? counted.coverage);
-      origin ??= counted.origin;
-      hint ??= counted.hint;
-      resume = counted.resume;
-      if (resume) {
-        const soFar = { ...coverage, of: left.length > 1 ? undefined : coverage.of, gaps: [SO_FAR, ...coverage.gaps] };
-        return { ...(await report(soFar, signal)), cursor: keepCount(mask ?? observer, proceed) };
-      }
-      finished = coverage;
-      left.shift();
-    }
-    return report(finished, signal);
-  }
-
-  async function report(coverage: Coverage, signal: AbortSignal): Promise<ApiCount> {
+  async function report({ coverage, origin, hints }: ReadSoFar, signal: AbortSignal): Promise<ApiCount> {
     // A count of 0 may be followed by another attempt, so the only group is not passed on yet.
     const takeGroups = by.length ? frontEnd.takeGroups : undefined;
     const exportGroup = (group: Group) => ({ ...group, values: group.values.map(chooseExport(frontEnd)) });
@@ -117,7 +90,7 @@ async function countQuery(call: Call, query: Query, input: CountInput, endsAt: n
       : counter.groups.list(minCount, limit, signal));
     const hasKeys = !input.entries && places.some((place) => findLevels(observer, place) === "keys");
     const ofKeys = hasKeys ? explainKeyFields(counter.listUnseen()) : undefined;
-    const own = hint ?? ofKeys ?? counter.filter.explainAbsentFields?.(false);
+    const own = hints.find(Boolean) ?? ofKeys ?? counter.filter.explainAbsentFields?.(false);
     return {
       groups: groups.map(exportGroup),
       total,
@@ -128,5 +101,5 @@ async function countQuery(call: Call, query: Query, input: CountInput, endsAt: n
     };
   }
 
-  return proceed(endsAt, call.signal);
+  return readPlaces(call, endsAt, { query, places, allowTrace, paused: SO_FAR, read, report });
 }

@@ -1,24 +1,22 @@
 import type { ApiField, ApiFields, ApiFieldsExample } from "../../api";
 import type { Address } from "../../core/address";
-import type { Coverage } from "../../core/contract/coverage";
-import type { ReadSource } from "../../core/contract/read-source";
 import type { ItemLocation } from "../../core/contract/search";
-import { addCoverage, gap } from "../../core/coverage";
-import { type Text, text } from "../../core/text";
+import { gap } from "../../core/coverage";
+import { text } from "../../core/text";
 import type { FieldSummary, FieldsSummary } from "../../features/fields/summary";
 import { nameType, writeType } from "../../features/fields/types/write-type";
-import type { CountedPlace } from "../count/count-place";
-import { keepCount, takeCount } from "../count/paused-counts";
+import type { CountRequest } from "../count/count-place";
+import { takeCount } from "../count/paused-counts";
 import { collectPlace } from "../fields/collect-place";
 import { createCollector } from "../fields/create-collector";
 import { listPlaces } from "../search/profile-places";
 import type { Query } from "../search/query";
 import { checkRangeOfRecord } from "../search/ranges";
 import { isInKey, tryFind } from "../search/scope";
-import { type Call, chooseExport, listenToRead } from "./call";
+import { type Call, chooseExport } from "./call";
 import { apiCoverage, apiOrigin } from "./completeness";
-import { decideTrace } from "./decide-trace";
 import type { FieldsInput } from "./query-input";
+import { type ReadSoFar, readPlaces } from "./read-places";
 import { runQuery } from "./run-query";
 
 const SO_FAR = gap(
@@ -55,39 +53,15 @@ async function collectQuery<Link>(
   { allowTrace, types }: FieldsInput,
   endsAt: number,
 ): Promise<PartialFields<Link>> {
-  const { observer, address, frontEnd, mask, screen, render } = call;
+  const { observer, address, mask, screen, render } = call;
   const collector = createCollector(query.conditions, mask);
   // An agent reads only some databases of a connection.
-  const left = [...listPlaces(observer, address, screen)];
-  let finished: Coverage = { read: 0, of: 0, gaps: [] };
-  let origin: ReadSource | undefined;
-  let hint: Text | undefined;
-  let resume: CountedPlace["resume"];
+  const places = listPlaces(observer, address, screen);
+  const read = (place: Address, request: CountRequest, signal: AbortSignal) =>
+    collectPlace(observer, place, collector, request, signal, mask);
 
-  async function begin(place: Address, until: number, signal: AbortSignal): Promise<CountedPlace> {
-    const mayTrace = await decideTrace({ observer, frontEnd, signal }, place, allowTrace);
-    const request = { query, endsAt: until, allowTrace: mayTrace, ...listenToRead(call), screen };
-    return collectPlace(observer, place, collector, request, signal, mask);
-  }
-
-  async function proceed(until: number, signal: AbortSignal): Promise<PartialFields<Link>> {
-    for (let place = left[0]; place; place = left[0]) {
-      const read = await (resume ? resume(until, signal) : begin(place, until, signal));
-      const coverage = addCoverage(finished, screen?.screenCoverage(read.coverage) ?? read.coverage);
-      origin ??= read.origin;
-      hint = read.hint;
-      resume = read.resume;
-      if (resume) {
-        const soFar = { ...coverage, of: left.length > 1 ? undefined : coverage.of, gaps: [SO_FAR, ...coverage.gaps] };
-        return { ...(await report(soFar, signal)), cursor: keepCount(mask ?? observer, proceed) };
-      }
-      finished = coverage;
-      left.shift();
-    }
-    return report(finished, signal);
-  }
-
-  async function report(coverage: Coverage, signal: AbortSignal): Promise<ApiFields<Link>> {
+  async function report({ coverage, origin, hints }: ReadSoFar, signal: AbortSignal): Promise<ApiFields<Link>> {
+    const hint = hints.at(-1);
     const summary = collector.summarize();
     const examples = summary.fields.flatMap((field) => [...field.types, ...field.oddities]);
     await screen?.prepare(
@@ -103,7 +77,7 @@ async function collectQuery<Link>(
     };
   }
 
-  return proceed(endsAt, call.signal);
+  return readPlaces(call, endsAt, { query, places, allowTrace, paused: SO_FAR, read, report });
 }
 
 function exportSummary<Link>({ items, fields }: FieldsSummary, { address, frontEnd, render }: Call<Link>) {
