@@ -177,3 +177,6 @@ export function survivesEditing(bytes: Uint8Array): boolean {
 
 /** Whether a byte continues a UTF-8 character. */
 export const isContinuation = (byte: number | undefined): boolean => byte !== undefined && (byte & 0xc0) === 0x80;
+
+/** Copies a text that may be a slice, so that it does not keep its whole source in memory. V8 slices none this short. */
+export const detach = (text: string): string => (text.length < 13 ? text : ` ${text}`.slice(1));

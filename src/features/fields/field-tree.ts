@@ -3,13 +3,15 @@
 // Whether the names in an object are data shows only after some objects. A field therefore keeps copies of its first
 // ones, and reads them again when its names collapse, so that `*` has exact counts. If they collapse later, the
 // names that were seen until then stay fields, and `*` has the rest.
+
+import { detach } from "../../core/bytes";
 import { Decimal, type Decoded, Tagged } from "../../core/values/decoded";
 import type { FieldType } from "../../core/values/field-types";
 import type { DecimalMark } from "../../core/values/number-format";
 import { readTextCell } from "../../core/values/text-cell";
 import { type CurrentItem, FieldNode, Level, TYPE } from "./field-node";
 import { MemberNames } from "./member-names";
-import { detach, FieldValues } from "./values/field-values";
+import { FieldValues } from "./values/field-values";
 import type { MemoryBudget } from "./values/value-counts";
 import { findType, openContent, type ValueVisitor, walkMembers, walkValue } from "./walk";
 

@@ -1,4 +1,6 @@
 // Decides whether the names in the objects of a field are data, such as product IDs, which collapse into one `*`.
+
+import { detach } from "../../core/bytes";
 import { isIdentifier } from "../../core/names/name-patterns";
 import type { Decoded } from "../../core/values/decoded";
 
@@ -77,7 +79,7 @@ export class MemberNames {
     let isId = this.known.get(name);
     if (isId === undefined) {
       isId = isDataName(name) && !FIELD_NUMBER.test(name);
-      this.known.set(` ${name}`.slice(1), isId);
+      this.known.set(detach(name), isId);
       if (isId) this.ids++;
       if (isId && OPAQUE.test(name)) this.opaque++;
       if (this.opaque >= LIMITS.opaqueNames || this.ids > LIMITS.idNames) this.collapse = "ids";

@@ -1,7 +1,7 @@
 // Compares two sets of keys as Changes compares two moments: it keeps a packed copy of A, and checks each key of B
 // against it. Only keys whose bytes differ are decoded.
 import type { Address } from "../../core/address";
-import { clip } from "../../core/bytes";
+import { clip, detach } from "../../core/bytes";
 import type { ItemPage, ItemState, ScannedItem } from "../../core/contract/changes";
 import type { Gap } from "../../core/contract/coverage";
 import { gap, mergeGaps } from "../../core/coverage";
@@ -287,7 +287,7 @@ function shorten(field: ValueDifference): ValueDifference {
     const line = formatValue(value);
     // A copy, since a part of a text or of bytes keeps the whole in memory.
     if (line.length > MAX_VALUE_LENGTH) return Buffer.from(clip(line, MAX_VALUE_LENGTH)).toString();
-    if (typeof value === "string") return ` ${value}`.slice(1);
+    if (typeof value === "string") return detach(value);
     return value instanceof Uint8Array ? new Uint8Array(value) : value;
   };
   return { ...field, ...mapSides(field, cut) };

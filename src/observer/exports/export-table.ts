@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import { detach } from "../../core/bytes";
 import type { Gap } from "../../core/contract/coverage";
 import { coverageOf, coverageWarning, mergeGaps } from "../../core/coverage";
 import { TimeSlice } from "../../core/deadline";
@@ -16,7 +17,7 @@ import { rowsAtOnce, toNamedRow } from "../../tables/rows";
 import { compareKeys, type SortKey, sortKeys } from "../../tables/sort-key";
 import type { RowOrder } from "../../tables/top-rows";
 import { BYTE_ORDER_MARK, csv, type Field } from "./csv";
-import { detach, LineSorter } from "./line-sorter";
+import { LineSorter } from "./line-sorter";
 import { type Exported, writeWhole } from "./write-whole";
 
 export type TableFormat = "csv" | "jsonl";

@@ -6,6 +6,7 @@
 import { randomBytes } from "node:crypto";
 import { type FileHandle, open, rm } from "node:fs/promises";
 import { deserialize, serialize } from "node:v8";
+import { detach } from "../../core/bytes";
 import { sortInSteps } from "../../core/collections/sort-in-steps";
 import { inSlices, TimeSlice } from "../../core/deadline";
 
@@ -93,9 +94,6 @@ export class LineSorter<K> {
     return mergeRuns(this.merge(runs.slice(0, half)), this.merge(runs.slice(half)), this.compare);
   }
 }
-
-/** Copies a text, so that it does not keep alive the large string that it was cut from. */
-export const detach = (text: string): string => ` ${text}`.slice(1);
 
 function* splitBlocks<K>(lines: readonly Line<K>[]): Generator<readonly Line<K>[], undefined> {
   for (let start = 0, end = 0; start < lines.length; start = end) {

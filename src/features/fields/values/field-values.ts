@@ -1,4 +1,4 @@
-import { clip } from "../../../core/bytes";
+import { clip, detach } from "../../../core/bytes";
 import { readTime } from "../../../core/input/time";
 import { hasNanosBytes, hasZoneBytes, parseTimeBytes } from "../../../core/input/time-bytes";
 import { compareNumbers, normalizeNumber } from "../../../core/values/compare-numbers";
@@ -45,9 +45,6 @@ export interface TimeTexts {
 export type ValueFigures = Pick<FieldSummary, "distinct" | "min" | "max" | "mean" | "histogram" | "top">;
 
 const hash = new ValueHash();
-
-/** Slicing a concatenation copies it, so the result does not keep a whole record in memory. */
-export const detach = (text: string): string => (text.length < 13 ? text : ` ${text}`.slice(1));
 
 /** Whether bytes begin like `2026-03-04`. */
 const mayBeTime = (bytes: Uint8Array, start: number, end: number): boolean =>

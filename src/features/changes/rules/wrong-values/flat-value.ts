@@ -1,5 +1,6 @@
 // A decoded value as typed fields, which is the form in which all rules of this folder read it.
 import { hash } from "node:crypto";
+import { detach } from "../../../../core/bytes";
 import { Decimal, type Decoded, NumberLiteral, Tagged } from "../../../../core/values/decoded";
 import { decodedLine } from "../../../../core/values/decoded-json";
 import type { FieldType } from "../../../../core/values/field-types";
@@ -140,8 +141,7 @@ export class FlatValue implements ValueVisitor<Position> {
   }
 
   private detach(text: string): string {
-    // Slicing a concatenation copies it first.
-    return this.copiesTexts ? ` ${text}`.slice(1) : text;
+    return this.copiesTexts ? detach(text) : text;
   }
 
   private addNumber(value: number | string, path: string, parent: string | undefined, isDecimal = false): void {
