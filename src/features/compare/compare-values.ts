@@ -44,7 +44,7 @@ function normalize(whole: Decoded): Decoded {
     if (Array.isArray(value)) return value.map((item: Decoded) => visit(item, depth + 1));
     if (!(value instanceof Map)) return value;
     const entries = [...value].map(([key, item]: [Decoded, Decoded]) => ({
-      name: typeof key === "string" ? key : formatValue(key),
+      name: formatName(key),
       entry: [key, visit(item, depth + 1)] as const,
     }));
     entries.sort((one, other) => (one.name < other.name ? -1 : Number(one.name > other.name)));

@@ -9,7 +9,7 @@ import { parseAmount } from "../count/amount";
 import type { FieldSummary } from "../fields/summary";
 import { formatPath } from "../search/format-equals";
 import { type Share, toFraction } from "./chance";
-import { type DifferenceSide, mapPair, type Pair, type SideName } from "./difference";
+import { type DifferenceSide, getOther, mapPair, type Pair, type SideName } from "./difference";
 import { countFilled, type FieldTests, measureShift, type SharedField } from "./field-tests";
 
 /** Both ends are inclusive. Times are milliseconds since 1970. */
@@ -47,7 +47,7 @@ export function addRangeTests(tests: FieldTests, { path, field, items }: SharedF
     // Within a bar, the values may lie anywhere. So the test gets the shares that are closest to each other.
     const lower: SideName = toFraction(below.a.least) > toFraction(below.b.most) ? "a" : "b";
     const shares: Pair<Share> = mapPair(below, ({ least, most }, side) => (side === lower ? least : most));
-    const isApart = toFraction(shares[lower]) > toFraction(shares[lower === "a" ? "b" : "a"]);
+    const isApart = toFraction(shares[lower]) > toFraction(shares[getOther(lower)]);
     tests.shares.add(shares.a, isApart ? shares.b : shares.a, () => {
       // The rows worth seeing are the tail that one side has more of.
       const isLowTail = toFraction(shares.a) + toFraction(shares.b) < 1;

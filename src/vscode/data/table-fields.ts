@@ -73,10 +73,11 @@ export class TableFields {
     const view = buildFieldsView(snapshot, reader);
     const warning = coverageWarning(snapshot.coverage);
     const hint = joinHints([filter.hint && text("Searched as text. {0}", filter.hint), this.read?.hint]);
+    const summarized = Map.groupBy(footers?.columns ?? [], ({ name }) => name);
     const stored = new Map(
       listColumnNames(this.table).map((name, at): [string, Facts] => {
         const { type = "", facts = [] } = this.table.columns[at] ?? {};
-        const merged = footers?.columns.find((column) => column.name === name);
+        const merged = summarized.get(name)?.[0];
         const own = footers && merged ? describeFooters(merged, footers) : facts;
         return [name, [{ label: text("Stored as"), value: verbatim(type) }, ...own]];
       }),

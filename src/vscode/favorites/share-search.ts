@@ -19,7 +19,7 @@ export interface PlacedSearch {
 }
 
 /** A date gets its zone, since a teammate's may differ. A time such as “yesterday 17:00” stays relative. */
-export function pinZone(bound: Bound, zone: TimeZone): Bound {
+function pinZone(bound: Bound, zone: TimeZone): Bound {
   const time = bound.kind === "time" && !isRelativeTime(bound.at) && parseMoment(bound.at, zone, Date.now());
   return typeof time === "number" ? { kind: "time", at: new Date(time).toISOString() } : bound;
 }

@@ -77,15 +77,13 @@ export function addPanel<S>(context: FeatureContext, feature: Feature, options: 
     polling ? settings.interval({ ...feature, polling }) : (options.intervalMs ?? PROGRESS_INTERVAL_MS);
   const panels = new Panels(kind, context, intervalMs, feature.hasPreview ? context.preview : undefined);
   const { observer } = context.services;
+  /** Whoever asks for the page that is in front of them wants that of another connection. */
+  function choosePicker(): typeof pickConnection {
+    if (feature.perProfile) return panels.active ? pickProfile : chooseProfile;
+    return panels.active && kind.onePer !== "address" ? pickConnection : chooseConnection;
+  }
   const pick = (system?: string) =>
-    // Whoever asks for the page that is in front of them wants that of another connection.
-    (feature.perProfile
-      ? panels.active
-        ? pickProfile
-        : chooseProfile
-      : panels.active && kind.onePer !== "address"
-        ? pickConnection
-        : chooseConnection)(
+    choosePicker()(
       () =>
         offering(id, observer.connections()).filter(
           (connection) => system === undefined || connection.system === system,

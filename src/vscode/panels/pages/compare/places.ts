@@ -11,7 +11,7 @@ import {
   shownPath,
 } from "../../../../core/address";
 import { notAnAddress } from "../../../../core/failure";
-import { awaitPair, mapPair, type Pair } from "../../../../features/compare/difference";
+import { awaitPair, getOther, mapPair, type Pair } from "../../../../features/compare/difference";
 import { findSubject, type Subject } from "../../../../observer/compare/subject";
 import { isLocalAddress, toLocalAddress, toLocalPath } from "../../../../observer/local-files/addresses";
 import type { Observer } from "../../../../observer/observer";
@@ -63,7 +63,7 @@ export class Places implements Disposable {
   name(places: Pair<Address>): Pair<string> {
     const parts = mapPair(places, (place) => this.listParts(place));
     return mapPair(parts, (own, side) => {
-      const other = parts[side === "a" ? "b" : "a"];
+      const other = parts[getOther(side)];
       const differing = own.slice(0, -1).filter((part) => !other.includes(part));
       return [...differing.slice(0, 2), ...own.slice(-1)].join(" › ");
     });
