@@ -42,7 +42,7 @@ export const ENGINE_FACTS: Readonly<Record<EngineMaker, EngineFacts>> = {
     program: "podman",
     // It returns nothing if `until` has passed.
     pastEventsEnd: "stream",
-    // `stop` leaves only the exit's event, while `kill` and `restart` have their own.
+    // `stop` usually leaves only the exit's event, while `kill` and `restart` have their own.
     reportsStops: false,
     // Neither the event nor the flag appears. A later version's are believed if they do.
     reportsLackOfMemory: false,

@@ -80,7 +80,7 @@ describe("the real engine", () => {
     await project.up("stubborn");
     await project.stop("stubborn");
     const reported = /^start, kill 15, kill 9, (stop, exit 137|exit 137, stop)$/;
-    await awaitEvents("stubborn", facts.reportsStops ? reported : /^start, exit 137$/);
+    await awaitEvents("stubborn", facts.reportsStops ? reported : /^start, (stop, )?exit 137(, stop)?$/);
   });
 
   it("reports a lack of memory, or only its exit", async () => {

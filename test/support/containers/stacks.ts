@@ -34,6 +34,8 @@ const formatBroker = (id: number): string => `  kafka-${id}:
       KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
       KAFKA_CONTROLLER_QUORUM_VOTERS: ${NODES.map((voter) => `${voter}@kafka-${voter}:9093`).join(",")}
       KAFKA_HEAP_OPTS: -Xmx256m
+      # By default, a broker exits if the three have not elected a controller within a minute.
+      KAFKA_INITIAL_BROKER_REGISTRATION_TIMEOUT_MS: 600000
 `;
 
 /** Three KRaft brokers that announce only their services' names, and publish no port. */
