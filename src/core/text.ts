@@ -247,16 +247,11 @@ function renderDuration(ms: number, translate: Translate): string {
   return rest ? translate("{0} d {1} h", ...both) : translate("{0} d", whole);
 }
 
-/** One rounded unit, and steps of ten seconds at the end, since each step repaints a row. */
+/** A duration without its seconds, and steps of ten seconds at the end, since each step repaints a row. */
 function renderExpiry(left: number, translate: Translate): string {
   if (left <= 0) return translate("may have expired");
   if (left <= 90 * SECOND_MS) return translate("TTL ≤ {0} s", `${Math.ceil(left / (10 * SECOND_MS)) * 10}`);
-  const round = (unit: number) => `${Math.round(left / unit)}`;
-  if (left < 100 * MINUTE_MS) return translate("TTL {0}", translate("{0} min", round(MINUTE_MS)));
-  return translate(
-    "TTL {0}",
-    left < 3 * DAY_MS ? translate("{0} h", round(HOUR_MS)) : translate("{0} d", round(DAY_MS)),
-  );
+  return translate("TTL {0}", renderDuration(left - (left % MINUTE_MS), translate));
 }
 
 function renderTime(value: number, reader: LocaleContext): string {

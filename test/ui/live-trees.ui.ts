@@ -58,9 +58,14 @@ describe("trees beside a running program, without Refresh", () => {
     const view = await workbench.view("Redis", { alone: true });
     for (const profile of ["dev", "prod"]) await view.expand(profile, "db0", "cart:");
     await workbench.openDocument(view, ["dev", "db0", "cart:", "ada"], "cart:ada");
-    await redis.multi().del("cart:bob").hset("cart:eve", "tea", 1).set("cart:abe", "3", "EX", 86_400).exec();
+    await redis
+      .multi()
+      .del("cart:bob")
+      .hset("cart:eve", "tea", 1)
+      .set("cart:abe", "3", "EX", 86_400 + 1_800)
+      .exec();
     await view.pane.locator(".monaco-decoration-badge", { hasText: "eve" }).waitFor();
-    await shows(view, /^dev.*\n(.*\n){4}Redis.*\ndb0 3 keys\ncart: 3 keys\nabe TTL 24 h.*\nada .*\neve /);
+    await shows(view, /^dev.*\n(.*\n){4}Redis.*\ndb0 3 keys\ncart: 3 keys\nabe TTL 1 d.*\nada .*\neve /);
     await workbench.picture("live-redis");
     await redis.pexpire("cart:abe", 1);
     await shows(

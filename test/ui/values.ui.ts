@@ -159,7 +159,7 @@ describe("formatted and decoded values in the workbench", () => {
     await workbench.followLens("Set TTL…", "Time to live");
     await workbench.quickInput.answer("3h");
     await workbench.dialog("Set Time to Live");
-    await header.getByText(/^Hash · 2 fields · TTL 3 h · /).waitFor();
+    await header.getByText(/^Hash · 2 fields · TTL 2 h \d+ min · /).waitFor();
     await workbench.picture("values-header");
     assert.ok((await client.ttl("session")) > 0);
   });

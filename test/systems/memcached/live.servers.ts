@@ -29,9 +29,9 @@ describe("a tree that follows Memcached", () => {
         await tell("delete b", "set c 0 0 1\r\nx");
         await tree.shows(["a: 1 key", "c"]);
         assert.match(await tell("me c"), /fetch=no/);
-        await tell("touch c 180000", "touch a:1 2");
+        await tell("touch c 181800", "touch a:1 2");
         await tree.shows(["c"]);
-        assert.equal(say(tree.pages[0]?.nodes.at(-1)?.detail?.[0]), "TTL 50 h");
+        assert.equal(say(tree.pages[0]?.nodes.at(-1)?.detail?.[0]), "TTL 2 d 2 h");
         assert.match(await tell("stats"), /get_hits 0\s+STAT get_misses 0/);
         await eventually("a round that lists nothing", async () => {
           const [page] = tree.pages;

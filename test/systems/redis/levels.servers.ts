@@ -127,7 +127,7 @@ describe("the levels of a real Redis", () => {
       rows.map(async (row) => say(size(Number(await client.memory("USAGE", row.label))))),
     );
     assert.deepEqual(
-      rowsOf(rows).map((row) => row.replace(/(59|60) min/, "1 h")),
+      rowsOf(rows).map((row) => row.replace(/5\d min/, "1 h")),
       rows.map(({ label }, i) =>
         label === "string"
           ? `string: TTL 1 h · ${sizes[i]} · string`

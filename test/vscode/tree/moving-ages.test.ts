@@ -55,7 +55,12 @@ describe("the ages in a tree", () => {
     for (let tick = 0; tick < 30; tick++)
       if ((await repaintedWithin(AGE_TICK_MS)).length) texts.push(render(ttl, { ...english(), now: clock.now() }));
     const seconds = [90, 80, 70, 60, 50, 40, 30, 20, 10].map((left) => `TTL ≤ ${left} s`);
-    assert.deepEqual(texts, ["TTL 2 min", ...seconds, "may have expired"]);
+    assert.deepEqual(texts, ["TTL 2 min", "TTL 1 min", ...seconds, "may have expired"]);
+  });
+
+  it("write a TTL as a page does, without its seconds", () => {
+    const say = (seconds: number) => render(expiry(clock.now() + seconds * 1_000), { ...english(), now: clock.now() });
+    assert.deepEqual([6_270, 3_599, 200_000].map(say), ["TTL 1 h 44 min", "TTL 59 min", "TTL 2 d 7 h"]);
   });
 
   it("need no timer without an age, or while the view is hidden, and catch up when it is shown", async () => {

@@ -59,13 +59,13 @@ describe("a tree that follows Redis", () => {
 
   it("shows a new size and the time of expiry", () =>
     follow(async (tree) => {
-      const expiresAt = Date.now() + 50 * 3_600_000;
+      const expiresAt = Date.now() + 50.5 * 3_600_000;
       await client.multi().set("a:1", "x".repeat(300)).pexpireat("a:1", expiresAt).exec();
       await tree.round();
       const [first, second] = tree.pages[1]?.nodes ?? [];
       assert.deepEqual(
         first?.detail?.map((part) => say(part)),
-        ["TTL 50 h", `${await client.memory("USAGE", "a:1")} B`],
+        ["TTL 2 d 2 h", `${await client.memory("USAGE", "a:1")} B`],
       );
       assert.match(say(second?.detail?.[0]), /^\d+ B$/);
       assert.equal(say(second?.moreDetail?.[0]), "no TTL");
