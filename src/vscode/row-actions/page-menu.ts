@@ -11,7 +11,6 @@ const ICONS: Readonly<Record<string, string>> = {
   download: "arrow-down",
   move: "arrow-right",
   purge: "circle-slash",
-  resetOffsets: "history",
   editAndResend: "edit",
   saveToFile: "save",
   cloneDocument: "add",

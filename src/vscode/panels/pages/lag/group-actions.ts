@@ -53,14 +53,15 @@ export async function actOnPartition(panel: PanelState, action: string, row: str
   await editGroup(service, connection, findGroup(panel, group), () => context.editor.run(edit, targets));
 }
 
-export async function resetToEarliest(panel: PanelState, id: string): Promise<void> {
+/** @param to Without it, the edit asks. */
+export async function resetOffsets(panel: PanelState, id: string, to?: "earliest"): Promise<void> {
   const { service, context, connection } = panel;
   const group = findGroup(panel, id);
   const edit = findEdit(context.services.observer, connection, "resetOffsets");
   const target = await service.groupAddress(connection, id, new AbortController().signal);
   // Without a commit, the edit cannot tell the group's topic once its members have gone.
   const [topic, other] = new Set(group?.sample.partitions.map((partition) => partition.topic));
-  const answers = { to: "earliest", ...(topic && !other && { topic }) };
+  const answers = to && { to, ...(topic && !other && { topic }) };
   if (edit) await editGroup(service, connection, group, () => context.editor.run(edit, [target], answers));
 }
 

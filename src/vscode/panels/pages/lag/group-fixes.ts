@@ -10,6 +10,7 @@ export const GROUP_ACTIONS = {
   jobs: { id: "jobs", label: text("Show Jobs"), icon: "checklist", isDefault: true },
   queue: { id: "queue", label: text("Show Queue"), icon: "inbox", isDefault: true },
   pending: { id: "pending", label: text("Show Pending Entries"), icon: "checklist" },
+  reset: { id: "resetOffsets", label: text("Reset Offsets…"), icon: "history" },
   setPosition: { id: "setPosition", label: text("Set Position…"), icon: "history" },
 } as const;
 
@@ -28,9 +29,17 @@ export const CONNECTOR_ACTIONS: readonly {
 const mayBeHeldByRecord = (group: GroupLag): boolean =>
   !group.checked?.mayBeSlow && !isExcused(group) && !group.containers?.note?.wait;
 
+/**
+ * Kafka resets only a group without members, and those of a crash loop come back. The menu of any other group has the
+ * edit, which says what to stop.
+ */
+export const canBeReset = ({ sample, verdict }: GroupLag): boolean =>
+  sample.kind === "group" && hasEditableOffsets(sample) && sample.phase === "empty" && verdict.rejoins === undefined;
+
 /** The edits that fit the state of a Kafka group, for the buttons of its details. */
 export const listFixes = (group: GroupLag): readonly string[] => [
   ...(group.sample.connector?.edits ?? []),
+  ...(canBeReset(group) ? [GROUP_ACTIONS.reset.id] : []),
   ...(hasEditableOffsets(group.sample) && mayBeHeldByRecord(group) && listHeldUp(group).length
     ? [PARTITION_ACTIONS.skip.id]
     : []),

@@ -50,7 +50,7 @@ import { DEAD_LETTER_EDITS } from "../queues/queue-edits";
 import { SHOW_LOCK } from "./container-details";
 import { describeFinding } from "./finding-text";
 import { lagFrame } from "./frame";
-import { actOnPartition, openPosition, resetToEarliest } from "./group-actions";
+import { actOnPartition, openPosition, resetOffsets } from "./group-actions";
 import { groupDetails } from "./group-details";
 import { buildNotice, groupRow, groupTable } from "./group-rows";
 import { findGroupInCode, groupName, KIND_VIEWS, listViews } from "./kinds";
@@ -265,12 +265,14 @@ function lagPanel(
     act: async (action, group, connection, snapshot) => {
       const row = snapshot && groupsById(snapshot).get(group);
       const queue = row && jobFigures(row.sample);
+      const panel = { service, context, connection, snapshot };
       if (isProgramAction(action)) await actOnProgram(context, action, group, connection);
       else if (action === SHOW_LOCK) showLockOf(row);
       else if (action === "watch") await watches.watch(connection, group);
       else if (action === "unwatch") await watches.stop(connection, group);
       else if (action === READ_PAST) pastRequests.get(connection)?.click();
-      else if (action === RESET_TO_EARLIEST) await resetToEarliest({ service, context, connection, snapshot }, group);
+      else if (action === RESET_TO_EARLIEST) await resetOffsets(panel, group, "earliest");
+      else if (action === "resetOffsets") await resetOffsets(panel, group);
       else if (action === OPEN_POSITION) await openPosition(service, connection, group);
       else if (action === "reveal")
         await reveal(queue?.address ?? row?.sample.query?.address ?? (await readGroupAddress(connection, group)));
@@ -283,7 +285,7 @@ function lagPanel(
       else if (action === "pending") showPending(connection, group);
       else if (action === "setPosition")
         await setPosition(connection, group).finally(() => service.refresh(connection));
-      else await actOnPartition({ service, context, connection, snapshot }, action, group);
+      else await actOnPartition(panel, action, group);
     },
     wrapItemEdit: (run, [id = ""], snapshot, connection) =>
       editGroup(service, connection, groupsById(snapshot).get(id), run),

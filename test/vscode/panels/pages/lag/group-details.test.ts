@@ -56,6 +56,14 @@ describe("an open group", () => {
     assert.equal(section(lag, "table", "members").empty, undefined);
   });
 
+  it("has a button that resets it only while it has no members", () => {
+    const resets = (phase: "empty" | "stable") => {
+      const lag = group("g", [partition({ lag: 1n })], {}, { phase });
+      return groupDetails(snapshot([lag]), "g", english(), [])?.actions.includes("resetOffsets");
+    };
+    assert.deepEqual([resets("empty"), resets("stable")], [true, false]);
+  });
+
   it("shows the unacknowledged messages of a queue, and what its verdict cannot see", () => {
     const backlog = partition({ lag: 40n, queue: { ready: 30, unacknowledged: 10 } });
     const lag = group("mail", [backlog], { verdict: verdict("OK", { caveat: verbatim("unseen") }) }, { kind: "queue" });

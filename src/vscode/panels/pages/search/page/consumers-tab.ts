@@ -17,6 +17,7 @@ import { listEditActions } from "../../../frame/place-offer";
 import { formatLowerBound, isTrouble, TableWriter, writeRows } from "../../../frame/table-writer";
 import type { PageTab, TabFrame } from "../../../frame/tabs/select-tab";
 import { WITHOUT_ROWS } from "../../../frame/tabs/system-tab";
+import { canBeReset } from "../../lag/group-fixes";
 import { headline } from "../../lag/group-rows";
 import { editGroup, findGroupItem } from "../../monitors/group-item";
 import { groupLag, membersCell, rowTone, rowWords, timeLagCell } from "../../monitors/lag-figures";
@@ -100,7 +101,7 @@ async function consumersTable(
   edits: readonly Action[],
   findItem: (group: GroupLag) => PageItem | undefined,
 ): Promise<Table> {
-  const actions = [SHOW_LAG, SHOW_UNREAD, ...edits.map(({ id }) => id)];
+  const resets = edits.map(({ id }) => id);
   const rows = await writeRows(groups, (group) => {
     const { sample, lag } = group;
     const reason = write.say(headline(group));
@@ -108,7 +109,7 @@ async function consumersTable(
       id: sample.id,
       link: SHOW_LAG,
       item: findItem(group),
-      actions: sample.query ? [SHOW_LAG] : actions,
+      actions: sample.query ? [SHOW_LAG] : [SHOW_LAG, SHOW_UNREAD, ...(canBeReset(group) ? resets : [])],
       cells: {
         group: shown(sample.id),
         verdict: write.state(
