@@ -115,6 +115,14 @@ describe("data files as tables", () => {
     await cell(`P-${(ROWS - 1) * 7}`).waitFor();
   });
 
+  it("counts all matches of a search that has paused, and keeps its rows", async () => {
+    await frame().getByPlaceholder("Search All Rows").fill("id >= 100000");
+    await button("Count All").click();
+    await frame().getByText("Found 200 in rows 1 to 100,200 · 50,000 in all").waitFor();
+    assert.equal((await numbers())[0], 100_001);
+    await workbench.picture("data-total");
+  });
+
   it("offers to export the filtered rows or all, counts them by a column, and copies the groups", async () => {
     await frame().getByPlaceholder("Search All Rows").fill("id = 1 or id = 149999");
     await frame().getByText("Found 2 in rows 1 to 150,000").waitFor();

@@ -49,6 +49,8 @@ export interface SearchSnapshot {
   readonly newArrival?: SearchHit;
   /** The records that were recently written per second, whether they match or not. Only a live search has it. */
   readonly rate?: number;
+  /** The offsets that were written since Live began, and that it has yet to read. */
+  readonly behind?: bigint;
   readonly records: number;
   readonly bytes: number;
   /** The time spent reading, in milliseconds. */
@@ -152,6 +154,8 @@ export class RunningSearch {
       past.progress && this.followed
         ? text("{0}, and {1} written since", past.progress, count(this.followed))
         : past.progress;
+    const arriving = this.follow?.searched?.filter(({ problem }) => !problem) ?? [];
+    const behind = arriving.reduce((sum, { from, to, of = to - from }) => sum + of - (to - from), 0n);
     const liveWhy = this.follow?.why && text("Live: {0}", this.follow.why);
     const remembered = [...this.remembered.values()].slice(0, MAX_HITS - this.hits.size);
     const upcoming = this.listUpcoming().slice(0, MAX_HITS - this.hits.size - remembered.length);
@@ -184,6 +188,7 @@ export class RunningSearch {
       arrived: this.arrived,
       ...(this.newArrival && { newArrival: this.newArrival }),
       ...(live && rate !== undefined ? { rate } : {}),
+      ...(live && behind > 0n && { behind }),
       ...read,
     };
   }

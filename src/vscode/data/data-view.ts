@@ -176,7 +176,8 @@ export class DataFileView {
 
   receive(value: unknown): void {
     const message = readMessage(value);
-    if (message?.type === "search" || message?.type === "count")
+    // The number of all matches is shown beside the rows, and is no view of its own.
+    if (message?.type === "search" || (message?.type === "count" && (message.count.by.length || message.count.measure)))
       this.view = { filter: pickFilter(message), count: message.count };
     this.conversation.receive(value);
   }

@@ -21,6 +21,8 @@ type Fields = Extract<ToData, { type: "fields" }>;
 /** The rows that are shown instead of the table while it is filtered or sorted. */
 export type Search = Omit<Found, "type" | "total" | "problem">;
 
+const ALL_MATCHES: CountChoices = { by: [], onlyDuplicates: false };
+
 /** Rows and columns; both ends are exclusive. */
 export interface Area {
   readonly rows: { readonly from: number; readonly to: number };
@@ -41,7 +43,7 @@ export interface DataState {
   readonly search?: Search;
   /** present while groups, or the rows of one, are shown */
   readonly counting?: CountChoices;
-  /** the result of `counting` so far */
+  /** the result of `counting` so far; without it, the number of all matches */
   readonly counted?: Counted;
   /** True while the Fields tab is chosen. */
   readonly showsFields?: boolean;
@@ -106,7 +108,7 @@ export class DataModel {
         break;
       case "counted": {
         const { counting, search } = this.state;
-        if (counting && message.key === countKey(counting) && isSameFilter(message, search))
+        if (message.key === countKey(counting ?? ALL_MATCHES) && isSameFilter(message, search))
           this.set({ counted: message });
         break;
       }
@@ -242,7 +244,7 @@ export class DataModel {
 
   /** Continues a paused search, or loads the next sorted rows. */
   searchOn(): void {
-    const { search, counting } = this.state;
+    const { search, counting, counted } = this.state;
     if (!search) return;
     if (search.spark) {
       this.askSpark("more");
@@ -257,7 +259,11 @@ export class DataModel {
       ...(sort && { sort }),
       ...(counting && { count: counting }),
     });
-    this.set({ search: { ...search, state: "searching", ...(sort && { searched: 0 }) } });
+    this.set({
+      search: { ...search, state: "searching", ...(sort && { searched: 0 }) },
+      // The host has ended a count of all matches.
+      counted: counting || counted?.state === "done" ? counted : undefined,
+    });
   }
 
   /** Only a click leads here: a changed or restored query never starts a job by itself. */
@@ -279,6 +285,11 @@ export class DataModel {
   count(counting: CountChoices | undefined): void {
     const { search } = this.state;
     this.query(search, search?.sort, { counting });
+  }
+
+  /** Counts all matches of a paused search, whose rows stay. */
+  countMatches(): void {
+    this.send({ type: "count", ...pickFilter(this.state.search), count: ALL_MATCHES });
   }
 
   countAgain(): void {

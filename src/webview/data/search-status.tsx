@@ -8,7 +8,7 @@ interface SearchProps extends TableProps {
 }
 
 /** How many rows were searched, so that the matches are not taken for all there are. */
-export function SearchLine({ model, state: { known, isComplete, counting }, search, frame }: SearchProps) {
+export function SearchLine({ model, state: { known, isComplete, counting, counted }, search, frame }: SearchProps) {
   const { words, locale, columns } = frame;
   const { sort, state, rows, matched = rows.length } = search;
   if (search.invalid || (search.spark && state !== "done")) return null;
@@ -18,6 +18,11 @@ export function SearchLine({ model, state: { known, isComplete, counting }, sear
   else if (search.spark) parts.push(fill(words.foundBySpark, figure(matched, locale)));
   else if (hasFilter(search) || counting || !isComplete || search.searched < known)
     parts.push(fill(search.isNarrowed ? words.foundInPartitions : words.found, figure(matched, locale), searched));
+  const lacksTotal = !sort && !counting && !search.spark && state !== "done";
+  if (lacksTotal && counted) {
+    const isWhole = counted.state === "done" && !counted.warning;
+    parts.push(fill(isWhole ? words.inAll : words.inAllSoFar, figure(counted.view?.total ?? 0, locale)));
+  }
   if (sort && state === "done")
     parts.push(
       fill(sort.descending ? words.descending : words.ascending, visibleText(columns[sort.column]?.name ?? "")),
@@ -30,6 +35,11 @@ export function SearchLine({ model, state: { known, isComplete, counting }, sear
           {sort ? words.retry : words.searchOn}
         </button>
       ) : null}{" "}
+      {lacksTotal && state === "paused" && !counted ? (
+        <button type="button" class="link" onClick={() => model.countMatches()}>
+          {words.countAll}
+        </button>
+      ) : null}
       {sort ? (
         <button type="button" class="link" onClick={() => model.sort(undefined)}>
           {state === "done" ? words.clearSort : words.cancel}

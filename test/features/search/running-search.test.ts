@@ -138,6 +138,31 @@ describe("a search that somebody watches", () => {
     assert.equal(say(last?.progress), "…, and 3 written since");
   });
 
+  it("says how far it is behind while it catches up", async () => {
+    const behind: unknown[] = [];
+    let [read, written] = [0n, 0n];
+    const step = async ({ follow }: SearchRequest): Promise<SearchStep> => {
+      if (follow && read < written) read += 400n;
+      const searched = follow ? [{ what: "orders/0", address: hit(0).address, from: 0n, to: read, of: written }] : [];
+      const coverage = coverageOf(0, read < written ? IN_PROGRESS : undefined);
+      return {
+        hits: [],
+        searched,
+        progress: text("…"),
+        ...searchStatus(coverage, "0", follow),
+        read: { records: 0, bytes: 0 },
+      };
+    };
+    const changed = () => behind.push(search.snapshot.behind);
+    search = new RunningSearch({ filter: compileFilter({}), live: true }, { step, changed, clock });
+    await clock.pass(0);
+    search.pause(true);
+    [written, behind.length] = [1_200n, 0];
+    search.pause(false);
+    await clock.pass(0);
+    assert.deepEqual(behind, [800n, 400n, undefined]);
+  });
+
   it("follows what is written, and misses nothing that came while it began", async () => {
     await begin({ live: true });
     log.end += 3;

@@ -1,6 +1,7 @@
 import { count, type Text, text, time, verbatim } from "../../../../../core/text";
 import type { Fact } from "../../../../../webview/shared/heading";
 import type { TableWriter } from "../../../frame/table-writer";
+import { describeCatchingUp } from "../rows/search-heading";
 import type { PageSnapshot } from "./page-search";
 import type { SearchKind } from "./search-kind";
 import { findAllRecords } from "./whole-topic";
@@ -22,6 +23,7 @@ export function listPageFacts(
   const all = findAllRecords(snapshot);
   return [
     ...(all ? [write.fact(describeRecords(all.length))] : facts.slice(0, 1)),
+    ...describeCatchingUp(write, snapshot.places[0]),
     ...(isFollowing && rate
       ? [
           write.fact(describeRate(rate), {

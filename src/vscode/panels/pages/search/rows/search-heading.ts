@@ -1,6 +1,7 @@
 import { type Address, parseAddress, shownPath } from "../../../../../core/address";
 import type { PlaceOffer } from "../../../../../core/contract/place-page";
 import { count, type Text, text, verbatim } from "../../../../../core/text";
+import type { SearchSnapshot } from "../../../../../features/search/running-search";
 import type { Sessions } from "../../../../../observer/sessions";
 import { connectionLabel, labelPath } from "../../../../../systems/index";
 import type { SearchChoices } from "../../../../../webview/panel/protocol/search";
@@ -51,6 +52,12 @@ function describePlace(sessions: Sessions, place: Address): PlaceOffer {
   return findPlaceOffer(sessions, place) ?? { name: verbatim(path || label), kind, icon: "search" };
 }
 
+/** Some offsets hold no record, and a filter drops more. */
+export const describeCatchingUp = (write: TableWriter, place: SearchSnapshot | undefined): readonly Fact[] =>
+  place?.behind
+    ? [write.fact(text("Catching up: {0} to go", text("≤ {0}", count(place.behind))), { tone: "info" })]
+    : [];
+
 function listFacts(write: TableWriter, sessions: Sessions, { places, unit }: PlacesSnapshot): readonly Fact[] {
   const [only, other] = places;
   if (only && !other) {
@@ -61,6 +68,7 @@ function listFacts(write: TableWriter, sessions: Sessions, { places, unit }: Pla
       // The progress of a profiler or channel names its cost and limits, which a short panel must not hide.
       ...(read ? [write.fact(read, unit === "commands" || unit === "messages" ? { tone: "info" } : {})] : []),
       ...(rate ? [write.fact(text("{0} a second", count(rate)))] : []),
+      ...describeCatchingUp(write, only),
       // The tone keeps it in sight in a short panel, since a replica may be stale.
       ...(origin ? [{ text: write.say(origin.label), ...(origin.isReplica && { tone: "info" as const }) }] : []),
     ];
