@@ -1,6 +1,6 @@
 /** Confirmations and reports that show what matters first, and the rest after “Show Details”. */
 import { l10n, window } from "vscode";
-import type { Text } from "../core/text";
+import { type Text, verbatim } from "../core/text";
 import { inlineBriefDetails, type MessageLayout } from "../core/wording/message-layout";
 import { escapeMarkup } from "./escape-markup";
 import { localize } from "./localize";
@@ -44,8 +44,9 @@ export async function ask(asked: Question): Promise<string | undefined> {
   if (chosen !== more) return chosen;
   if (!openDetails) return show([lines, details, footer], buttons);
   // A document cannot be scrolled behind a modal dialog. A quick pick stays open while the user reads, unlike a
-  // notification. It covers the first lines, which therefore repeat what the dialog said.
-  await openDetails([asked.question, ...footer, ...lines, ...details]);
+  // notification. It covers the first lines, which therefore have only its own title and empty space.
+  const covered = Array.from({ length: buttons.length + 2 }, () => verbatim(""));
+  await openDetails([asked.question, ...covered, ...footer, ...lines, ...details]);
   const picked = await window.showQuickPick([...buttons, l10n.t("Cancel")], {
     title: escapeMarkup(title),
     placeHolder: l10n.t("Nothing has been changed yet. Review the list first."),

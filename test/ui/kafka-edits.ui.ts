@@ -181,7 +181,7 @@ describe("edits of Kafka in the workbench", () => {
     assert.match(await workbench.dialog("Show Details"), /Up to 2 records will be read again\.[\s\S]*shop › Kafka/);
     await workbench.quickInput.asks(question);
     const plan = await workbench.editorText("NEW-OFFSET");
-    assert.match(plan, /in 2 partitions\?\nshop › Kafka at .*\n[\s\S]*edits\.ui-orders\s+1\s+2\s+0\s+-2/);
+    assert.match(plan, /in 2 partitions\?\s+shop › Kafka at .*\n[\s\S]*edits\.ui-orders\s+1\s+2\s+0\s+-2/);
     // Reading the review takes time, so the question must stay open.
     const lines = workbench.page.locator(".monaco-editor .view-lines").first();
     await lines.click({ position: { x: 200, y: 300 } });

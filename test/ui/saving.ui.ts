@@ -96,6 +96,8 @@ describe("saving and deleting in the workbench", () => {
     await rewrite("never");
     await save();
     await workbench.dialog("Cancel");
+    assert.doesNotMatch(await (await workbench.notification("Nothing was saved")).innerText(), /Error/);
+    await workbench.picture("saving-canceled");
     await workbench.dismiss("Nothing was saved");
     assert.equal(await client.get("note:1"), "hello world");
     assert.equal(await dirty(), 1);
@@ -202,7 +204,7 @@ describe("saving and deleting in the workbench", () => {
     assert.match(await workbench.dialog("Show Details"), /Delete the 2 keys that match.*Keys to delete: tmp:a, tmp:b/s);
     assert.match(
       await workbench.editorText("created later"),
-      /^Delete the 2 keys that match tmp:\[ab\] from db\d+\?\nshop › Redis at .*\n.*\ntmp:a\ntmp:b\n?$/s,
+      /^Delete the 2 keys that match tmp:\[ab\] from db\d+\?\n+shop › Redis at .*\n.*\ntmp:a\ntmp:b\n?$/s,
     );
     await workbench.picture("saving-review");
     await workbench.quickInput.asks(`Delete the 2 keys that match tmp:[ab] from db${DB}?`);

@@ -131,6 +131,9 @@ function fileError(failure: Failure): Error {
     case "forbidden":
     case "authentication":
       return FileSystemError.NoPermissions(message);
+    // VS Code shows an error's name, and keeps the text unsaved only if the save fails.
+    case "cancelled":
+      return Object.assign(new Error(message), { name: "" });
     default:
       return FileSystemError.Unavailable(message);
   }
