@@ -57,7 +57,7 @@ describe("what is open follows", () => {
     await workbench?.close();
     await nameNode.stop();
     await tools.cleanUp();
-    await client.del(...["text", "hash", "text2", "hash2"].map((name) => `following:${name}`));
+    await client.del(...["text", "hash", "text2", "hash2", "one", "two"].map((name) => `following:${name}`));
     client.disconnect();
     await dfs("-rm", "-r", "-f", "-skipTrash", `/${TOP}`);
   });
@@ -140,6 +140,41 @@ describe("what is open follows", () => {
       assert.equal(await workbench.page.locator(".notification-list-item .codicon-error").count(), 0);
       await closeAll();
     });
+
+  it("moves a key's tabs in two groups, also a hidden one with unsaved text, and moves them back with Undo", async () => {
+    await client.mset("following:one", "mine", "following:two", "replaced");
+    await goTo("following:one");
+    await workbench.editorText("mine");
+    await workbench.clickEditor();
+    await workbench.page.keyboard.press("Control+End");
+    await workbench.page.keyboard.insertText(" again");
+    await workbench.runCommand("View: Split Editor Right");
+    await goTo("following:hash2");
+    await hasTabs("one", "one", "hash2");
+    const view = await workbench.view("Redis", { alone: true });
+    await view.expand("db0", "following:");
+    await view.menu(["db0", "following:", "one"], "Rename…");
+    await workbench.quickInput.answer("following:two");
+    await workbench.dialog("Replace");
+    const labels = () => workbench.page.locator(".editor-group-container .tab .label-name").allTextContents();
+    const hasOnly = (name: string) =>
+      eventually(async () =>
+        assert.deepEqual((await labels()).map((label) => label.replace("following:", "")).sort(), [
+          "hash2",
+          name,
+          name,
+        ]),
+      );
+    await hasOnly("two");
+    await workbench.editorText("mine again");
+    await workbench.dismiss("Renamed", "Undo");
+    await hasOnly("one");
+    await workbench.editorText("mine again");
+    assert.deepEqual(await client.mget("following:one", "following:two"), ["mine", "replaced"]);
+    await workbench.runCommand("View: Close All Editors");
+    await workbench.dialog("Don't Save");
+    await hasTabs();
+  });
 
   it("takes deleted records off a topic's page, and says when the topic is gone", async () => {
     const panel = new SearchPanel(workbench);

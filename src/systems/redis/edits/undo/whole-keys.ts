@@ -1,6 +1,7 @@
 // Takes back the deletion, replacement or renaming of whole keys.
 
 import { isDeepStrictEqual } from "node:util";
+import { child } from "../../../../core/address";
 import type { ImportInput } from "../../../../core/contract/transfer";
 import type { UndoCopy } from "../../../../core/contract/undo";
 import { ONLY_ADDS, obviousLoss, oldValueLoss } from "../../../../core/edits/edit-plan";
@@ -176,7 +177,8 @@ export async function draftRenamedKey(undo: KeysUndo, note: NoteOf<"renamed">): 
         return { done: broughtBack, failed: [asFailure(error)], left: [], changed };
       }
       await correctNote(copy, VOID);
-      return { done: [text("Brought back {0}.", names.join(", "))], failed: [], left: [], changed };
+      const departures = [{ from: child(replaced.database, replaced.key), to: child(source.database, source.key) }];
+      return { done: [text("Brought back {0}.", names.join(", "))], failed: [], left: [], changed, departures };
     },
   };
 }
