@@ -43,6 +43,7 @@ const BENCHMARKS: Readonly<Record<string, () => Promise<Benchmark>>> = {
   changes: () => import("./changes/changes"),
   live: () => import("./live/live"),
   matrix: () => import("./matrix/matrix"),
+  sweep: () => import("./sweep/sweep"),
   transfer: () => import("./transfer/transfer"),
   restore: () => import("./transfer/restore"),
   undo: () => import("./transfer/undo"),

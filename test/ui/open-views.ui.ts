@@ -156,15 +156,11 @@ describe("what is open follows", () => {
     await view.menu(["db0", "following:", "one"], "Rename…");
     await workbench.quickInput.answer("following:two");
     await workbench.dialog("Replace");
-    const labels = () => workbench.page.locator(".editor-group-container .tab .label-name").allTextContents();
     const hasOnly = (name: string) =>
-      eventually(async () =>
-        assert.deepEqual((await labels()).map((label) => label.replace("following:", "")).sort(), [
-          "hash2",
-          name,
-          name,
-        ]),
-      );
+      eventually(async () => {
+        const labels = await workbench.page.locator(".editor-group-container .tab .label-name").allTextContents();
+        assert.deepEqual(labels.map((label) => /one|two|hash2/.exec(label)?.[0]).sort(), ["hash2", name, name]);
+      });
     await hasOnly("two");
     await workbench.editorText("mine again");
     await workbench.dismiss("Renamed", "Undo");
