@@ -1,3 +1,4 @@
+import type { Dirent } from "node:fs";
 import type { FoundConnection } from "../../core/contract/found-connection";
 import { Failure } from "../../core/failure";
 import type { Text } from "../../core/text";
@@ -80,6 +81,8 @@ export interface ImportContext extends Parsers {
    * file.
    */
   peek<T>(file: string, parse: (content: string) => T): Promise<T | undefined>;
+  /** The entries of a folder. It is empty if they cannot be read. */
+  readonly listFolder: (folder: string) => Promise<readonly Dirent[]>;
   /**
    * Imports one section, whose failure is reported and does not affect the others. With `isGuess`, it is reported only
    * if the user chose the file.

@@ -21,7 +21,7 @@ const OTHER_SERVICE =
 const DOT_NET_CONNECTION = /^CONNECTIONSTRINGS__(.+)/;
 
 /** A list of `host:port`, which a mapping of ports or an image with its tag is not. */
-const HOSTS = /^(?:(?!\d+:|0\.0\.0\.0:)[\w.-]+:\d{4,5},? *)+$/;
+const HOSTS = /^(?:(?!\d+:|0\.0\.0\.0:)[\w.-]+:\d{4,5}(?!\d),? *)+$/;
 
 /** Imports the servers that a file names or changes, with what they inherit from the layers below it. */
 export async function importEnvFile(file: string, context: ImportContext): Promise<void> {

@@ -1,5 +1,5 @@
 import type { ImportContext, Properties } from "./context";
-import { expand, shellVariables } from "./placeholders";
+import { createExpander, shellVariables } from "./placeholders";
 
 /** Node's `parseEnv` cuts a password at `#`, and a JAAS line at `\"`. These are the rules of Compose and python-dotenv. */
 const ASSIGNMENT =
@@ -38,13 +38,13 @@ export function parseVariables(
 ): Properties {
   const variables = new Map<string, string>();
   const lookup = (name: string) => stronger?.get(name) ?? variables.get(name) ?? weaker?.get(name);
-  const resolve = shellVariables(lookup, env);
+  const expand = createExpander(shellVariables(lookup, env));
   // A `$` is also common in passwords, so it begins a placeholder only where that is evident.
   const withBraces = (value: string) =>
     value.replace(BARE_VARIABLE, (bare, name) => (lookup(name) !== undefined || bare === value ? `\${${name}}` : bare));
   for (const [, name = "", literal, quoted, backticked, plain = ""] of content.matchAll(ASSIGNMENT)) {
     const value = quoted === undefined ? (backticked ?? plain.replace(/\s#.*/, "").trim()) : unescaped(quoted);
-    variables.set(name, literal ?? expand(withBraces(value), resolve));
+    variables.set(name, literal ?? expand(withBraces(value)));
   }
   return variables;
 }

@@ -4,7 +4,7 @@ import type { FoundConnection } from "../../core/contract/found-connection";
 import { type Text, text } from "../../core/text";
 import { buildConnection, isTrue, splitList } from "./build-connection";
 import { type ImportContext, skipped } from "./context";
-import { expand, type Lookup, shellVariables } from "./placeholders";
+import { createExpander, type Lookup, shellVariables } from "./placeholders";
 
 export const SITE_FILES = ["core-site.xml", "hdfs-site.xml"];
 
@@ -27,13 +27,13 @@ export async function importHadoop(files: readonly string[], context: ImportCont
     }
   }
   const fromEnvironment = shellVariables(() => undefined, context.env);
-  const get: Lookup = (name) =>
-    expand(properties.get(name)?.value ?? "", (body, nested) => {
-      if (body.startsWith("env.")) return fromEnvironment(body.slice("env.".length), nested);
-      const property = properties.get(body);
-      if (property) return nested(property.value);
-      return body === "user.home" ? "~" : `\${${body}}`;
-    }) || undefined;
+  const expand = createExpander((body, nested) => {
+    if (body.startsWith("env.")) return fromEnvironment(body.slice("env.".length), nested);
+    const property = properties.get(body);
+    if (property) return nested(property.value);
+    return body === "user.home" ? "~" : `\${${body}}`;
+  });
+  const get: Lookup = (name) => expand(properties.get(name)?.value ?? "") || undefined;
   const services = splitList(get("dfs.nameservices"));
   for (const section of services.length ? services : [undefined])
     await context.section({ file, section }, () => nameservice(get, section, ignored));

@@ -5,15 +5,31 @@ import { reference } from "./references";
 
 const MAX_STEPS = 200;
 const MAX_LENGTH = 64 * 1024;
+/** @limit Settings | What the placeholders of an imported file add to its values, together | {count} characters */
+const MAX_GROWTH = 4_000_000;
 
 type Resolve = (body: string, expandNested: (input: string) => string) => string;
 export type Lookup = (name: string) => string | undefined;
 
 /**
- * Replaces each `${body}`, which may contain others.
+ * Returns a function that replaces each `${body}`, which may contain others. Its calls share one budget, so a file has
+ * one such function.
  * @param isShell whether `$NAME` is a placeholder too, and `$$` a dollar sign
  */
-export function expand(input: string, resolve: Resolve, isShell = false): string {
+export function createExpander(resolve: Resolve, isShell = false): (input: string) => string {
+  let growth = 0;
+  return (input) => {
+    const result = expand(input, resolve, isShell);
+    const added = Math.max(0, result.length - input.length);
+    if (growth + added > MAX_GROWTH) throw expandsTooFar();
+    growth += added;
+    return result;
+  };
+}
+
+const expandsTooFar = () => skipped(text("A placeholder refers to itself or expands too far."));
+
+function expand(input: string, resolve: Resolve, isShell: boolean): string {
   let steps = 0;
   const run = (source: string): string => {
     const pattern = isShell ? /\$(\{|\$|[a-z_]\w*)/gi : /\$(\{)/g;
@@ -24,8 +40,7 @@ export function expand(input: string, resolve: Resolve, isShell = false): string
       const start = pattern.lastIndex;
       const end = token === "{" ? afterClosingBrace(source, start) : start;
       if (end === undefined) break;
-      if (++steps > MAX_STEPS || result.length > MAX_LENGTH)
-        throw skipped(text("A placeholder refers to itself or expands too far."));
+      if (++steps > MAX_STEPS || result.length > MAX_LENGTH) throw expandsTooFar();
       const body = token === "{" ? source.slice(start, end - 1) : token;
       result += source.slice(position, match.index) + (token === "$" ? "$" : resolve(body, run));
       position = end;

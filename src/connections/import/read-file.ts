@@ -1,20 +1,72 @@
-import { readFile, realpath, stat } from "node:fs/promises";
-import { isAbsolute, relative, sep } from "node:path";
+import type { Dirent } from "node:fs";
+import { readdir, readFile, realpath, stat } from "node:fs/promises";
+import { basename, dirname, isAbsolute, relative, sep } from "node:path";
 import { utf8 } from "../../core/bytes";
+import { BoundedMap } from "../../core/collections/bounded-map";
+import { getOrCreate } from "../../core/collections/group-by";
 import { isFailure } from "../../core/failure";
 import { size, text } from "../../core/text";
 import { skipped } from "./context";
 
 const MAX_BYTES = 256 * 1024;
+const MAX_KEPT_FILES = 100;
+
+interface Listing {
+  readonly entries: readonly Dirent[];
+  /** As `foldName` gives them. */
+  readonly names: ReadonlySet<string>;
+}
+
+/** Some file systems ignore the case and the Unicode form of a name. */
+const foldName = (name: string): string => name.normalize().toLowerCase();
+
+/** Reads the files of one scan. Most names that importers try do not exist, which one listing of the folder shows. */
+export class ConfigFiles {
+  private readonly contents = new BoundedMap<string, Promise<string | undefined>>(MAX_KEPT_FILES);
+  private readonly listings = new Map<string, Promise<Listing | undefined>>();
+  private realRoot: Promise<string> | undefined;
+
+  /** @param root a folder that neither a path nor a link may leave, so that a project cannot pull in private files */
+  constructor(private readonly root: string | undefined) {}
+
+  /** Returns undefined if there is no such file. */
+  async read(file: string): Promise<string | undefined> {
+    const { root } = this;
+    if (root && !isInside(root, file)) throw outsideRoot();
+    const listing = await this.findListing(dirname(file));
+    if (listing && !listing.names.has(foldName(basename(file)))) return undefined;
+    return getOrCreate(this.contents, file, () => readConfigFile(file, () => this.assertInside(file)));
+  }
+
+  async listFolder(folder: string): Promise<readonly Dirent[]> {
+    return (await this.findListing(folder))?.entries ?? [];
+  }
+
+  private findListing(folder: string): Promise<Listing | undefined> {
+    return getOrCreate(this.listings, folder, () =>
+      readdir(folder, { withFileTypes: true }).then(
+        (entries) => ({ entries, names: new Set(entries.map(({ name }) => foldName(name))) }),
+        () => undefined,
+      ),
+    );
+  }
+
+  private async assertInside(file: string): Promise<void> {
+    if (!this.root) return;
+    this.realRoot ??= realpath(this.root);
+    if (!isInside(await this.realRoot, await realpath(file))) throw outsideRoot();
+  }
+}
+
+const outsideRoot = () => skipped(text("The file is outside the project folder."));
 
 /**
  * Returns undefined if there is no such file.
- * @param root a folder that neither the path nor a link may leave, so that a project cannot pull in private files
+ * @param check runs first. Its errors of the file system are explained like those of reading.
  */
-export async function readConfigFile(file: string, root?: string): Promise<string | undefined> {
+export async function readConfigFile(file: string, check?: () => Promise<void>): Promise<string | undefined> {
   try {
-    if (root && !(isInside(root, file) && isInside(await realpath(root), await realpath(file))))
-      throw skipped(text("The file is outside the project folder."));
+    await check?.();
     const stats = await stat(file);
     // Python's virtual environments are often named .env.
     if (stats.isDirectory()) return undefined;

@@ -1,5 +1,4 @@
 import { basename, dirname } from "node:path";
-import { getOrCreate } from "../../core/collections/group-by";
 import type { System } from "../../core/contract/system";
 import { TimeSlice, throwIfAborted } from "../../core/deadline";
 import { isFailure } from "../../core/failure";
@@ -19,7 +18,7 @@ import { chooseMainStack } from "./main-stack";
 import { importJsonSettings, importYamlSettings } from "./nested-settings";
 import { identifyRealFile, isSpringFile, isTemplate, locate, type Origin, withStacks } from "./origin";
 import { withProjectVariables } from "./project-variables";
-import { readConfigFile } from "./read-file";
+import { ConfigFiles } from "./read-file";
 import { importSpring } from "./spring/application";
 import { yamlDocuments } from "./spring/documents";
 import { isManifest } from "./yaml-documents";
@@ -102,6 +101,7 @@ class Scan {
   private readonly containers: Origin[] = [];
   private readonly problems: (Omit<Skipped, keyof Source> & { readonly origin: Origin })[] = [];
   private readonly realFiles: ReadonlySet<string>;
+  private readonly files: ConfigFiles;
   private readonly slice = new TimeSlice();
 
   constructor(
@@ -109,6 +109,7 @@ class Scan {
     private readonly host: ScanHost,
     private readonly signal: AbortSignal,
   ) {
+    this.files = new ConfigFiles(set.root);
     this.realFiles = new Set(set.files.filter((file) => !isTemplate(file)).map(identifyRealFile));
   }
 
@@ -164,11 +165,10 @@ class Scan {
   private context(): ImportContext {
     const { host } = this;
     const { root, isChosen } = this.set;
-    const contents = new Map<string, Promise<string | undefined>>();
     let sections = 0;
     const load = <T>(file: string, parse: (content: string) => T, isReported = false) =>
       this.attempt(isReported ? { file } : undefined, async () => {
-        const content = await getOrCreate(contents, file, () => readConfigFile(file, root));
+        const content = await this.files.read(file);
         return content === undefined ? undefined : parse(content);
       });
     const context: ImportContext = {
@@ -177,6 +177,7 @@ class Scan {
       isChosen,
       load: (file, parse) => load(file, parse, true),
       peek: (file, parse) => load(file, parse, isChosen),
+      listFolder: (folder) => this.files.listFolder(folder),
       section: async (source, read, { isGuess } = {}) => {
         if (++sections > MAX_SECTIONS) throw skipped(text("Reading stopped after {0} sections.", count(MAX_SECTIONS)));
         const origin = locate(source, root, this.realFiles);

@@ -1,8 +1,10 @@
-import { type Document, isAlias, isCollection, isNode, isPair, LineCounter, parseAllDocuments } from "yaml";
+import { type Document, isAlias, isCollection, isNode, isPair, isScalar, LineCounter, parseAllDocuments } from "yaml";
 import { text } from "../../core/text";
 import { skipped } from "./context";
 
 const MAX_NODES = 100_000;
+/** A text counts as one more node for so many characters, since an alias repeats it too. */
+const NODE_LENGTH = 40;
 const MAX_ALIASES = 2_000;
 const MAX_DEPTH = 64;
 
@@ -45,6 +47,7 @@ function checkExpansion(documents: readonly Document[]): void {
     if (anchor) sizes.set(anchor, Infinity);
     if (isAlias(node)) aliases++;
     nodes += isAlias(node) ? (sizes.get(node.source) ?? 1) : 1;
+    if (isScalar(node)) nodes += Math.floor(String(node.value).length / NODE_LENGTH);
     if (nodes > MAX_NODES || aliases > MAX_ALIASES || depth > MAX_DEPTH)
       throw skipped(text("The YAML has too many aliases or levels."));
     const children = isPair(node) ? [node.key, node.value] : isCollection(node) ? node.items : [];

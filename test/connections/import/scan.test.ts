@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
-import { symlinkSync } from "node:fs";
+import { promises, symlinkSync } from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
+import { mock } from "node:test";
 import * as fc from "fast-check";
 import { absolutePath } from "../../../src/connections/import/build-connection";
 import { buildCandidate } from "../../../src/connections/import/candidate";
@@ -100,6 +102,43 @@ KAFKA_BROKERS=a:1\nKAFKA_SASL_USERNAME=app\nKAFKA_SASL_PASSWORD='a$b'\nKAFKA_CON
     assert.deepEqual([skipped.length, targets], [1, []]);
     assert.match(skipped.join(), /outside the project/);
     assert.doesNotMatch(skipped.join(), /private/);
+  });
+
+  it("skips a file whose placeholders or aliases repeat a long value too often, but not one that uses it a few times", async () => {
+    const long = "x".repeat(60_000);
+    const repeat = (times: number, line: (nth: number) => string) =>
+      Array.from({ length: times }, (_, nth) => line(nth)).join("\n");
+    const service = "services:\n  cache:\n    image: redis\n    ports: [6379:6379]\n    environment:\n";
+    const { skipped, targets } = await importProject({
+      "a/.env": `CERT=${long}\n${repeat(5_000, (nth) => `V${nth}=\${CERT}${nth}`)}`,
+      "b/.env": `CERT=${long}`,
+      "b/compose.yml": service + repeat(5_000, (nth) => `      V${nth}: \${CERT}${nth}`),
+      "c/compose.yml": `x-cert: &cert ${long}\n${service}${repeat(1_000, (nth) => `      V${nth}: *cert`)}`,
+      "d/application.properties": `cert=${long}\nredis.host=a\n${repeat(5_000, (nth) => `redis.v${nth}=\${cert}`)}`,
+      "e/.env": `CERT=${long}\n${repeat(20, (nth) => `V${nth}=\${CERT}`)}\nREDIS_URL=redis://kept:1`,
+    });
+    assert.match(skipped.join("\n"), /^a.\.env: .* too far/m);
+    assert.match(skipped.join("\n"), /^b.compose.yml: .* too far/m);
+    assert.match(skipped.join("\n"), /^c.compose.yml: .* aliases/m);
+    assert.deepEqual(targets.toSorted(), ["redis://a:6379", "redis://kept:1"]);
+  });
+
+  it("asks the file system at most six times for each file", async () => {
+    const files = Array.from({ length: 20 }, (_, nth) => [
+      [`s${nth}/compose.yml`, `services:\n  cache:\n    image: redis\n    ports: [${7_000 + nth}:6379]`],
+      [`s${nth}/.env`, `REDIS_URL=redis://env-${nth}:1`],
+      [`s${nth}/application.properties`, `spring.data.redis.host=spring-${nth}`],
+    ]).flat();
+    const spies = (["readdir", "readFile", "realpath", "stat"] as const).map((name) => mock.method(promises, name));
+    syncBuiltinESMExports();
+    try {
+      assert.equal((await importProject(Object.fromEntries(files))).targets.length, files.length);
+      const calls = spies.reduce((sum, spy) => sum + spy.mock.callCount(), 0);
+      assert.ok(calls >= files.length && calls <= 6 * files.length, `${calls} calls`);
+    } finally {
+      for (const spy of spies) spy.mock.restore();
+      syncBuiltinESMExports();
+    }
   });
 
   it("reports what it cannot read, and reads the rest", async () => {

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import type { Properties } from "../context";
 import { parseVariables } from "../env-variables";
-import { expand, shellVariables } from "../placeholders";
+import { createExpander, shellVariables } from "../placeholders";
 import { readConfigFile } from "../read-file";
 import { parseYaml } from "../yaml-documents";
 import { asList, asRecord, parseIncludes, parseServices } from "./definitions";
@@ -36,10 +36,13 @@ export const readDotenv = async (folder: string): Promise<Properties> =>
 
 /** Reads the name that `.env` or else the last of some merged files gives their project. */
 export async function readProjectName(files: readonly string[], dotenv: Properties): Promise<string | undefined> {
-  const resolve = shellVariables((name) => dotenv.get(name), {});
+  const expand = createExpander(
+    shellVariables((name) => dotenv.get(name), {}),
+    true,
+  );
   const parseName = (content: string) => {
     const name = /\bname["']? *:/.test(content) && asRecord(parseYaml(content)[0]).name;
-    return typeof name === "string" ? expand(name, resolve, true) : undefined;
+    return typeof name === "string" ? expand(name) : undefined;
   };
   const names = await Promise.all(files.map((file) => tryParsing(file, parseName)));
   // A variable of the shell is unknown here, and Compose takes the folder's name without it.

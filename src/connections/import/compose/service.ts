@@ -2,7 +2,7 @@ import { posix, resolve } from "node:path";
 import type { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { type FixedPort, type ImportContext, type Properties, skipped } from "../context";
-import { expand, shellVariables } from "../placeholders";
+import { createExpander, shellVariables } from "../placeholders";
 import { asList, asRecord, type Definition, parseEnvironment } from "./definitions";
 import { isContainerName } from "./network";
 import { listFixedPorts, listsPort, publishedAddress } from "./ports";
@@ -165,8 +165,9 @@ export const explainUnpublished = ({ kind, name, proposePort }: Service, port: s
 
 /** Replaces the script of `sh -c` with its words, in which the shell expands the container's variables. */
 function withScripts(words: readonly string[], environment: Properties): readonly string[] {
-  const variables = shellVariables((name) => environment.get(name), {});
-  return words.flatMap((word, index) =>
-    /^-\w*c$/.test(words[index - 1] ?? "") ? splitWords(word).map((part) => expand(part, variables, true)) : word,
+  const expand = createExpander(
+    shellVariables((name) => environment.get(name), {}),
+    true,
   );
+  return words.flatMap((word, index) => (/^-\w*c$/.test(words[index - 1] ?? "") ? splitWords(word).map(expand) : word));
 }

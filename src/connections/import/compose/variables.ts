@@ -1,9 +1,8 @@
-import { readdir } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import type { ImportContext, Properties } from "../context";
 import { loadVariables } from "../env-variables";
 import { findScope, identifyRealFile, isTemplate } from "../origin";
-import { expand, shellVariables } from "../placeholders";
+import { createExpander, shellVariables } from "../placeholders";
 import { isInside } from "../read-file";
 
 /** The values for the placeholders of a Compose file. */
@@ -35,9 +34,13 @@ export const loadEnvFile = async (file: string, context: ImportContext): Promise
   loadVariables((await findTemplate(file, context)) ?? file, context);
 
 /** Undefined if the real file exists. */
-async function findTemplate(file: string, { root }: ImportContext, variant = ""): Promise<string | undefined> {
+async function findTemplate(
+  file: string,
+  { root, listFolder }: ImportContext,
+  variant = "",
+): Promise<string | undefined> {
   if (root && !isInside(root, file)) return undefined;
-  const entries = await readdir(dirname(file), { withFileTypes: true }).catch(() => []);
+  const entries = await listFolder(dirname(file));
   const names = entries.flatMap((entry) => (entry.isDirectory() ? [] : entry.name)).sort();
   if (names.includes(basename(file))) return undefined;
   const templates = names.filter(isTemplate).map((name) => join(dirname(file), name));
@@ -53,5 +56,6 @@ export function createInterpolator({ dotenv, assumed }: StackVariables, { env }:
     env,
     (name) => assumed.get(name),
   );
-  return (value: unknown): string => (typeof value === "string" ? expand(value, resolve, true) : "");
+  const expand = createExpander(resolve, true);
+  return (value: unknown): string => (typeof value === "string" ? expand(value) : "");
 }

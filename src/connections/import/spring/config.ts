@@ -2,7 +2,7 @@ import { join } from "node:path";
 import type { Environment } from "../../profile";
 import { absolutePath } from "../build-connection";
 import type { Properties } from "../context";
-import { expand } from "../placeholders";
+import { createExpander } from "../placeholders";
 import { reference } from "../references";
 
 /** Relaxed binding: `bootstrap-servers`, `bootstrapServers` and `BOOTSTRAP_SERVERS` are one name. */
@@ -12,6 +12,7 @@ export const canonical = (name: string): string => name.toLowerCase().replace(/[
 export class SpringConfig {
   private readonly entries = new Map<string, { readonly name: string; readonly value: string }>();
   private readonly used = new Set<string>();
+  private readonly expand = createExpander((body, nested) => this.resolve(body, nested));
 
   /** @param layers later ones override earlier ones */
   constructor(
@@ -28,7 +29,7 @@ export class SpringConfig {
     const key = names.map(canonical).find((name) => this.entries.has(name));
     if (key === undefined) return undefined;
     this.used.add(key);
-    return expand(this.entries.get(key)?.value ?? "", (body, nested) => this.resolve(body, nested));
+    return this.expand(this.entries.get(key)?.value ?? "");
   }
 
   /** The names below a prefix, without it, in lower case with dots. */
