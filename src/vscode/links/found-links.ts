@@ -1,5 +1,6 @@
 import { parseAddress, root } from "../../core/address";
 import type { System } from "../../core/contract/system";
+import type { UserPatterns } from "./user-patterns";
 
 /**
  * Maximum length of a line that is searched for links, since a pattern from the settings may be slow.
@@ -29,9 +30,30 @@ export interface LinkRule {
 /** The end of a sentence or a pair of quotes around an address does not belong to it. */
 const ADDRESS = /cluster:\/\/[^\s"'<>`]+[^\s"'<>`.,;:!?)\]}]/g;
 
-/** Finds links in one line. Rules that are no regular expressions are left out. */
-export function linksIn(line: string, systems: readonly System[], rules: readonly LinkRule[]): readonly FoundLink[] {
-  if (line.length > MAX_LINE_LENGTH) return [];
+/** Finds the links of each line. */
+export function findLinks(
+  lines: readonly string[],
+  systems: readonly System[],
+  rules: readonly LinkRule[],
+  patterns: UserPatterns,
+): readonly (readonly FoundLink[])[] {
+  const searched = lines.map((line) => (line.length > MAX_LINE_LENGTH ? "" : line));
+  const byRule = rules.map(({ pattern, address }) => ({ address, matches: patterns.match(pattern, searched) }));
+  return searched.map((line, at) =>
+    linksIn(
+      line,
+      systems,
+      byRule.flatMap(({ address, matches }) => (matches[at] ?? []).map((match) => ({ address, match }))),
+    ),
+  );
+}
+
+interface RuleMatch {
+  readonly address: string;
+  readonly match: RegExpExecArray;
+}
+
+function linksIn(line: string, systems: readonly System[], ruled: readonly RuleMatch[]): readonly FoundLink[] {
   const found: FoundLink[] = [];
   const add = (match: RegExpExecArray, to: FoundLink["to"]) => {
     const [{ length }, start] = [match[0], match.index];
@@ -39,11 +61,9 @@ export function linksIn(line: string, systems: readonly System[], rules: readonl
     if (length && isFree && found.length < MAX_LINKS) found.push({ start, length, to });
   };
   for (const match of line.matchAll(ADDRESS)) if (parseAddress(match[0])) add(match, { address: match[0] });
-  for (const { pattern, address } of rules) {
-    for (const match of findMatches(pattern, line)) {
-      const filled = address.replace(/\$(\d)/g, (_, group: string) => match[Number(group)] ?? "");
-      if (parseAddress(filled)) add(match, { address: filled });
-    }
+  for (const { address, match } of ruled) {
+    const filled = address.replace(/\$(\d)/g, (_, group: string) => match[Number(group)] ?? "");
+    if (parseAddress(filled)) add(match, { address: filled });
   }
   for (const system of systems) {
     for (const way of system.goTo) {
@@ -55,12 +75,4 @@ export function linksIn(line: string, systems: readonly System[], rules: readonl
     }
   }
   return found;
-}
-
-function findMatches(pattern: string, line: string): readonly RegExpExecArray[] {
-  try {
-    return [...line.matchAll(new RegExp(pattern, "g"))];
-  } catch {
-    return [];
-  }
 }

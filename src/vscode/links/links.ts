@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
 import {
   commands,
   type Disposable,
@@ -14,9 +15,11 @@ import {
 import { type Address, parseAddress, root } from "../../core/address";
 import { findSystem, systems } from "../../systems/index";
 import { type Command, pickConnection } from "../command-kit/command";
+import { inform } from "../notifications";
 import type { Services } from "../services";
 import { SECTION } from "../settings";
-import { type FoundLink, type LinkRule, type LinkTarget, linksIn } from "./found-links";
+import { findLinks, type LinkRule, type LinkTarget } from "./found-links";
+import { MAX_LINES_AT_ONCE, UserPatterns } from "./user-patterns";
 
 /** Shows an address in its view, and opens it if it is a document. */
 export type Show = (address: Address) => Promise<void>;
@@ -46,23 +49,31 @@ interface ClusterTerminalLink extends TerminalLink {
 /** Finds addresses and names of records in terminals and in opened logs. */
 export function registerLinks(): readonly Disposable[] {
   const tooltip = l10n.t("Open in Cluster Observer");
+  const patterns = new UserPatterns(reportStopped);
+  const find = (lines: readonly string[]) => findLinks(lines, systems, readRules(), patterns);
   const terminals: TerminalLinkProvider<ClusterTerminalLink> = {
     provideTerminalLinks: ({ line }) =>
-      find(line).map(({ start, length, to }) => ({ startIndex: start, length, tooltip, to })),
+      find([line])
+        .flat()
+        .map(({ start, length, to }) => ({ startIndex: start, length, tooltip, to })),
     handleTerminalLink: ({ to }) => void commands.executeCommand(`${SECTION}.${OPEN_LINK}`, to),
   };
   return [
     window.registerTerminalLinkProvider(terminals),
     languages.registerDocumentLinkProvider([{ language: "log" }, { pattern: "**/*.log" }], {
-      provideDocumentLinks(document, token) {
+      async provideDocumentLinks(document, token) {
         const links: DocumentLink[] = [];
-        for (let line = 0; line < Math.min(MAX_LINES, document.lineCount); line++) {
-          if (token.isCancellationRequested) break;
-          for (const { start, length, to } of find(document.lineAt(line).text)) {
-            const link = new DocumentLink(new Range(line, start, line, start + length), toLinkUri(to));
-            link.tooltip = tooltip;
-            links.push(link);
-          }
+        const countLines = () => (token.isCancellationRequested ? 0 : Math.min(MAX_LINES, document.lineCount));
+        for (let first = 0; first < countLines(); first += MAX_LINES_AT_ONCE) {
+          const count = Math.min(MAX_LINES_AT_ONCE, countLines() - first);
+          const lines = Array.from({ length: count }, (_, at) => document.lineAt(first + at).text);
+          for (const [at, found] of find(lines).entries())
+            for (const { start, length, to } of found) {
+              const link = new DocumentLink(new Range(first + at, start, first + at, start + length), toLinkUri(to));
+              link.tooltip = tooltip;
+              links.push(link);
+            }
+          await nextTurn();
         }
         return links;
       },
@@ -71,9 +82,17 @@ export function registerLinks(): readonly Disposable[] {
 }
 
 /** Only the user's own rules: a pattern of a workspace could keep the extension host busy. */
-function find(line: string): readonly FoundLink[] {
-  const rules = workspace.getConfiguration(SECTION).inspect<readonly LinkRule[]>("links")?.globalValue ?? [];
-  return linksIn(line, systems, rules);
+const readRules = (): readonly LinkRule[] =>
+  workspace.getConfiguration(SECTION).inspect<readonly LinkRule[]>("links")?.globalValue ?? [];
+
+function reportStopped(pattern: string): void {
+  void inform(
+    l10n.t(
+      "The pattern {0} in the setting {1} is too slow, and is not used until you change it or reload the window. Avoid a repetition inside another one.",
+      pattern,
+      `${SECTION}.links`,
+    ),
+  );
 }
 
 /** `orders-2@1042` says nothing of the cluster: asks for it if there are several. */

@@ -1,12 +1,15 @@
 import assert from "node:assert/strict";
 import { systems } from "../../../src/systems/index";
-import { type LinkRule, linksIn } from "../../../src/vscode/links/found-links";
+import { findLinks, type LinkRule } from "../../../src/vscode/links/found-links";
+import { UserPatterns } from "../../../src/vscode/links/user-patterns";
 
-const found = (line: string, rules: readonly LinkRule[] = []) =>
-  linksIn(line, systems, rules).map(({ start, length, to }) => [
-    line.slice(start, start + length),
-    "address" in to ? to.address : `${to.system} ${to.way}`,
-  ]);
+const found = (line: string, rules: readonly LinkRule[] = [], patterns = new UserPatterns(assert.fail)) =>
+  findLinks([line], systems, rules, patterns)
+    .flat()
+    .map(({ start, length, to }) => [
+      line.slice(start, start + length),
+      "address" in to ? to.address : `${to.system} ${to.way}`,
+    ]);
 
 describe("links in a line of a terminal or a log", () => {
   it("are addresses, without the sentence around them", () => {
@@ -29,6 +32,16 @@ describe("links in a line of a terminal or a log", () => {
       ["order O-700596", "cluster://local/redis/0/order:O-700596"],
     ]);
     assert.deepEqual(found("paid order O-1", [{ ...rule, pattern: "(" }]), []);
+  });
+
+  it("come from the other rules if a pattern does not end, which is reported once", () => {
+    const slow = { pattern: String.raw`((?:\w+-?)+)#(\d+)`, address: "cluster://local/redis/0/$1" };
+    const rules = [slow, { pattern: "done", address: "cluster://local/redis/0/done" }];
+    const stopped: string[] = [];
+    const patterns = new UserPatterns((pattern) => stopped.push(pattern));
+    for (const line of [`id=${"7c2e9b41".repeat(8)} done`, "a#1 done"])
+      assert.deepEqual(found(line, rules, patterns), [["done", "cluster://local/redis/0/done"]]);
+    assert.deepEqual(stopped, [slow.pattern]);
   });
 
   it("are not looked for in very long lines", () => {
