@@ -1,5 +1,7 @@
 // Why the console does not run a command. This only chooses the words: the table and the server's flags decide.
-import { findNearestName } from "../../../core/names/nearest-name";
+import { BoundedMap } from "../../../core/collections/bounded-map";
+import { getOrCreate } from "../../../core/collections/group-by";
+import { findNearestName, MAX_NAME_LENGTH } from "../../../core/names/nearest-name";
 import { joinSentences, type Text, text } from "../../../core/text";
 import { explainRefusal as explainInFile } from "../command-files/other-commands";
 import { isConsoleUse, type RefusalKind } from "../commands/command";
@@ -39,9 +41,16 @@ function listFamily(first: string): Text | undefined {
   return family.length ? text("Of {0}, the console runs only {1}.", first, family.join(", ")) : undefined;
 }
 
+/** A console is parsed at each keystroke, and its lines repeat a few names. */
+const suggestions = new BoundedMap<string, { readonly text: Text | undefined }>(1_000);
+
 /** Names the command that was probably meant. Undefined if the table has this one, or none like it. */
 export function suggestName(name: string): Text | undefined {
-  if (REDIS_COMMANDS.has(name)) return undefined;
+  if (REDIS_COMMANDS.has(name) || name.length > MAX_NAME_LENGTH) return undefined;
+  return getOrCreate(suggestions, name, () => ({ text: findSuggestion(name) })).text;
+}
+
+function findSuggestion(name: string): Text | undefined {
   const nearest = findNearestName(name, SENT_NAMES);
   return listFamily(name) ?? (nearest ? text("A command with a similar name is {0}.", nearest) : undefined);
 }
