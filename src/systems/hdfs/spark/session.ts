@@ -2,10 +2,9 @@
 
 import { randomUUID } from "node:crypto";
 import { ConnectError } from "@connectrpc/connect";
-import { tableFromIPC } from "@uwdata/flechette";
 import { combineSignals, getLastActivity, noteActivity } from "../../../core/activity";
 import type { Server } from "../../../core/contract/server";
-import type { SparkField, SparkProgress, SparkRelation, SparkRow, SparkSession } from "../../../core/contract/spark";
+import type { SparkField, SparkProgress, SparkRelation, SparkSession } from "../../../core/contract/spark";
 import type { SessionContext } from "../../../core/contract/system";
 import { endable, withDeadline, withTimeLimit } from "../../../core/deadline";
 import { Failure, isFailure } from "../../../core/failure";
@@ -18,6 +17,7 @@ import { Channel } from "./channel";
 import { encodePlan } from "./encode-plan";
 import { toSparkFailure } from "./failures";
 import { Fields, integer, message, string } from "./protobuf";
+import { ResultRows } from "./result-rows";
 import { readFields } from "./schema";
 
 const CLIENT_NAME = "cluster-observer";
@@ -31,8 +31,6 @@ const MIN_FAILED_CHECKS = 2;
 const SERVER_SESSION_FIELD = 15;
 /** How long `close` waits for the server, since a command line waits with it. */
 const MAX_CLOSE_MS = 3_000;
-/** Without these, 64-bit integers, decimals and microseconds would be rounded to doubles. */
-const EXACT_VALUES = { useBigInt: true, useDecimalInt: true, useBigIntTimestamp: true };
 
 export interface SparkOptions {
   readonly address: SparkAddress;
@@ -106,21 +104,20 @@ class Session implements SparkSession {
   }
 
   async run(relation: SparkRelation, signal: AbortSignal, onProgress?: (progress: SparkProgress) => void) {
-    const rows: SparkRow[] = [];
+    const result = new ResultRows(this.name);
     await this.waitFor(
       "ExecutePlan",
       [message(3, encodePlan(relation)), string(4, CLIENT_NAME)],
       signal,
       (response) => {
         const batch = response.message(2).bytes(2);
-        // The copy aligns Arrow's buffers.
-        if (batch) for (const row of tableFromIPC(new Uint8Array(batch), EXACT_VALUES)) rows.push(row);
+        if (batch) result.add(batch);
         const stages = response.message(18).messages(1);
         const add = (field: number) => stages.reduce((sum, stage) => sum + stage.number(field), 0);
         if (stages.length > 0) onProgress?.({ tasks: add(2), done: add(3) });
       },
     );
-    return rows;
+    return result.rows;
   }
 
   async useMachineZone(signal: AbortSignal): Promise<string> {

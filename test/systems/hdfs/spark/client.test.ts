@@ -12,10 +12,21 @@ import {
 import { type AddressInfo, connect } from "node:net";
 import { mock } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
+import {
+  batchType,
+  Column,
+  columnFromArray,
+  list,
+  nullType,
+  type Table,
+  tableFromColumns,
+  tableToIPC,
+} from "@uwdata/flechette";
 import { secretKeys } from "../../../../src/connections/secret-keys";
 import type { Connection, SessionContext } from "../../../../src/core/contract/system";
 import { splitSparkToken } from "../../../../src/core/frameworks/spark-names";
 import { english, render } from "../../../../src/core/text";
+import { message } from "../../../../src/systems/hdfs/spark/protobuf";
 import { hdfsSpark } from "../../../../src/systems/hdfs/spark/source";
 import { hdfs } from "../../../../src/systems/hdfs/system";
 import { eventually } from "../../../support/eventually";
@@ -245,6 +256,33 @@ describe("the client of Spark Connect", () => {
       execute = (stream) => respond(stream, inSession("b"));
       await assert.rejects(run(), /has lost the session/);
     });
+  });
+
+  it("refuses more rows or items than memory holds, although nulls take no space in the response", async () => {
+    const LENGTH = 12_345;
+    const nulls = new Array<null>(LENGTH).fill(null);
+    const toBytes = (length: number) => Buffer.from(Int32Array.of(length).buffer).toString("latin1");
+    function answerWith(table: Table, length: number): void {
+      const arrow = Buffer.from(tableToIPC(table, {}) ?? []).toString("latin1");
+      const changed = Buffer.from(arrow.replaceAll(toBytes(LENGTH), toBytes(length)), "latin1");
+      execute = (stream) => respond(stream, frame(Buffer.from(message(2, message(2, changed)))));
+    }
+    const flat = columnFromArray(nulls, nullType());
+    const type = list(nullType());
+    const ListBatch = batchType(type);
+    const offsets = Int32Array.of(0, LENGTH);
+    const nested = new Column([
+      new ListBatch({ length: 1, nullCount: 0, type, validity: new Uint8Array(), offsets, children: [...flat.data] }),
+    ]);
+    for (const [column, rows] of [
+      [flat, LENGTH],
+      [nested, 1],
+    ] as const) {
+      answerWith(tableFromColumns({ column }), LENGTH);
+      assert.equal((await run()).length, rows);
+      answerWith(tableFromColumns({ column }), 200_000_000);
+      await assert.rejects(run(), { code: "tooLarge" });
+    }
   });
 
   it("fails cleanly on damaged messages and Arrow batches", async () => {
