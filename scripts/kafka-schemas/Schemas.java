@@ -30,8 +30,9 @@ public class Schemas {
     WANTED.put("METADATA", null);
     WANTED.put("DESCRIBE_CLUSTER", null);
     WANTED.put("LIST_OFFSETS", null);
+    // The first version that names topics by their id.
+    WANTED.put("FETCH", 13);
     // Later versions name topics by their id.
-    WANTED.put("FETCH", 12);
     WANTED.put("OFFSET_FETCH", 9);
     WANTED.put("LIST_GROUPS", null);
     WANTED.put("DESCRIBE_GROUPS", null);

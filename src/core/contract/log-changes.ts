@@ -11,8 +11,11 @@ export interface LogSource {
    * @param withOthers True to also fill `otherTopics`.
    */
   listTopics(address: Address, withOthers: boolean, signal: AbortSignal): Promise<TopicList>;
-  /** Reads the start of a range, and advances by at least one offset. Rejects if the topic now has another ID. */
-  read(range: LogRange, signal: AbortSignal): Promise<LogPage>;
+  /**
+   * Reads the start of a range, and advances by at least one offset. Rejects if the topic now has another ID.
+   * @param planned All ranges that the caller reads, in their order. Calls with the same array may share requests.
+   */
+  read(range: LogRange, signal: AbortSignal, planned?: readonly LogRange[]): Promise<LogPage>;
 }
 
 export interface TopicList {

@@ -10,7 +10,7 @@ import { formatReason, isFailure, orFailure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
 import type { Change, MarkedItem, Side } from "../change";
 import { MarkBudget } from "../copy";
-import { RecordChange } from "../packed/record-change";
+import { RecordChange, type RecordOrigin } from "../packed/record-change";
 import { RecordStore } from "../packed/record-store";
 import { neverExisted, TOO_MANY_CHANGES } from "./copy-mark";
 import { type PartitionChanges, readNewRecords, toPageRange, type WithLog } from "./new-records";
@@ -72,15 +72,21 @@ export class LogMark implements PlaceMark {
         const marked = old?.partitions.get(partition) ?? EMPTY;
         if ("why" in marked || "why" in offsets || isUnchanged(marked, offsets)) return [];
         const size = Math.max(0, Math.min(Number(offsets.end - offsets.start), Number(offsets.end - marked.end)));
-        return { results, size, read: () => this.comparePartition(now, partition, marked, offsets, store, reading) };
+        // If a transaction that was open at the mark has ended, its records may have become visible.
+        const from = offsets.stable > marked.stable ? marked.stable : marked.end;
+        const range = { topic: now.name, topicId: now.id, partition, from, to: offsets.end };
+        return { results, size, marked, offsets, origin: { store, topicAddress: now.address, range } };
       }),
     );
     reading.expect?.(
       reads.reduce((sum, { size }) => sum + size, 0),
       TOO_MANY_CHANGES,
     );
+    const planned = reads.map(({ origin }) => origin.range).filter(({ from, to }) => from < to);
     for (const some of chunks(reads, MAX_PARALLEL_READS)) {
-      const found = await Promise.all(some.map(({ read }) => read()));
+      const found = await Promise.all(
+        some.map(({ origin, marked, offsets }) => this.comparePartition(origin, marked, offsets, reading, planned)),
+      );
       for (const [at, result] of found.entries()) some[at]?.results.push(result);
     }
 
@@ -155,13 +161,14 @@ export class LogMark implements PlaceMark {
   }
 
   private async comparePartition(
-    { name: topic, id: topicId, address }: LogTopic,
-    partition: number,
+    origin: RecordOrigin,
     marked: LogOffsets,
     now: LogOffsets,
-    store: RecordStore,
     reading: Reading,
+    planned: readonly LogRange[],
   ): Promise<PartitionChanges> {
+    const { topic, partition } = origin.range;
+    const address = origin.topicAddress;
     if (now.end < marked.end) {
       const why = text(
         "Partition {0} of the topic {1} is shorter than at the mark, so its new records are unknown.",
@@ -170,15 +177,7 @@ export class LogMark implements PlaceMark {
       );
       return { changes: [], gaps: [placeGap(address, why)] };
     }
-    // If a transaction that was open at the mark has ended, its records may have become visible.
-    const from = now.stable > marked.stable ? marked.stable : marked.end;
-    const range = { topic, topicId, partition, from, to: now.end };
-    const { changes, gaps } = await readNewRecords(
-      this.withLog,
-      { store, topicAddress: address, range },
-      marked,
-      reading,
-    );
+    const { changes, gaps } = await readNewRecords(this.withLog, origin, marked, reading, planned);
     if (now.start <= marked.start || marked.start === marked.end) return { changes, gaps };
     const trimmed: Change = {
       address: child(address, `${partition}`),

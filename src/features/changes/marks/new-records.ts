@@ -32,12 +32,14 @@ export const toPageRange = (range: LogRange, from: bigint): LogRange => ({
 /**
  * Reads the records that a partition has gained since the mark. After a failure, what was read still counts.
  * @param origin its range begins before `marked.end` if a transaction that was open at the mark has ended
+ * @param planned see `LogSource.read`
  */
 export async function readNewRecords(
   withLog: WithLog,
   origin: RecordOrigin,
   marked: LogOffsets,
   { budget, signal, onRead }: Reading,
+  planned?: readonly LogRange[],
 ): Promise<PartitionChanges> {
   const { topicAddress, range } = origin;
   const changes: (RecordChange | undefined)[] = [];
@@ -61,7 +63,7 @@ export async function readNewRecords(
 
   for (let { from } = range; from < range.to;) {
     const rest = toPageRange(range, from);
-    const page = await withLog(signal, (log, inner) => log.read(rest, inner)).catch(orFailure(signal));
+    const page = await withLog(signal, (log, inner) => log.read(rest, inner, planned)).catch(orFailure(signal));
     if (isFailure(page))
       return finish(placeGap(topicAddress, formatReason(page), { count: Number(range.to - from), unit: "offsets" }));
     gaps = mergeGaps([...gaps, ...page.gaps.map((one) => ({ ...one, place: topicAddress }))]);

@@ -1,4 +1,5 @@
 import { shown } from "../../../core/bytes";
+import type { LogRange } from "../../../core/contract/log-changes";
 import type { RestoreInput } from "../../../core/contract/restore";
 import { toWarnings } from "../../../core/edits/edit-plan";
 import { Differences, type DifferingItem } from "../../../core/edits/restore-groups";
@@ -7,6 +8,7 @@ import { plural, type Text, text, verbatim } from "../../../core/text";
 import { abbreviateNames } from "../../../core/wording/abbreviate-names";
 import type { RestoreDraft } from "../../kit/edits";
 import { addressIn } from "../call-context";
+import type { PartitionName } from "../client/metadata";
 import { greater } from "../client/offsets";
 import type { KafkaEditContext } from "../edits/context";
 import { type GroupState, isEmpty, readGroup } from "../edits/offsets/commit-offsets";
@@ -15,9 +17,16 @@ import { moveGroups } from "../edits/offsets/move-groups";
 import { formatPartition } from "../edits/offsets/offset-text";
 import { applyMoves } from "../edits/offsets/reset-offsets";
 import { describeStreamsState } from "../edits/topic-owner";
-import { readPage } from "../records/read-page";
-import { readPartitions, type SavedPartition } from "./offset-lines";
-import { hasLostAllTopics, type LogPair, pairLogs, planPositions, type RestoredPosition } from "./plan-moves";
+import { planPages, readPage } from "../records/read-page";
+import { readPartitions } from "./offset-lines";
+import {
+  hasLostAllTopics,
+  type LogPair,
+  type MoveOptions,
+  pairLogs,
+  planPositions,
+  type RestoredPosition,
+} from "./plan-moves";
 
 /** The largest lag that is read to see whether it has only transaction markers. */
 const MAX_MARKER_LAG = 16n;
@@ -34,10 +43,7 @@ export async function draftRestore(
   const isComplete = isSavedComplete && current.summary?.complete === true;
   const { pairs, lost } = pairLogs(before, now, isSavedComplete);
   const rewinding = await planPositions(pairs, { isComplete, skips: async () => false });
-  const skipping = await planPositions(pairs, {
-    isComplete,
-    skips: (log, offset) => wasCaughtUp(context, log, offset),
-  });
+  const skipping = await planPositions(pairs, { isComplete, skips: await findCaughtUp(context, pairs, isComplete) });
   const states = await readGroups(context, [...rewinding, ...skipping]);
   const obstacles = new Map([...states].filter(([, state]) => isFailure(state) || !isEmpty(state)));
   const findGroup = ({ group, topic }: RestoredPosition) =>
@@ -106,11 +112,29 @@ const sayOf = (names: readonly string[], say: (names: string) => Text): readonly
   names.length ? [say(abbreviateNames([...new Set(names)].map((name) => shown(name))))] : [];
 
 /** Many clients commit the offset after their last record, which is before the marker of its transaction. */
-async function wasCaughtUp(context: KafkaEditContext, log: SavedPartition, from: bigint): Promise<boolean> {
-  if (from >= log.end) return true;
-  if (log.end - from > MAX_MARKER_LAG) return false;
-  const page = await context.look((cluster) => readPage(cluster, { ...log, from, to: log.end })).catch(orUnknown);
-  return page?.next === log.end && page.records.length === 0 && page.gaps.length === 0;
+async function findCaughtUp(
+  context: KafkaEditContext,
+  pairs: readonly LogPair[],
+  isComplete: boolean,
+): Promise<MoveOptions["skips"]> {
+  const toKey = ({ topic, partition }: PartitionName, from: bigint) => `${formatPartition(topic, partition)}@${from}`;
+  const ranges = new Map<string, LogRange>();
+  // This pass only collects what `skips` will be asked.
+  await planPositions(pairs, {
+    isComplete,
+    async skips(log, from) {
+      if (from < log.end && log.end - from <= MAX_MARKER_LAG)
+        ranges.set(toKey(log, from), { ...log, from, to: log.end });
+      return false;
+    },
+  });
+  const readAhead = await context.look((cluster) => planPages(cluster, [...ranges.values()])).catch(orUnknown);
+  const caughtUp = new Set<string>();
+  for (const [key, range] of ranges) {
+    const page = await context.look((cluster) => readPage(cluster, range, readAhead)).catch(orUnknown);
+    if (page?.next === range.to && page.records.length === 0 && page.gaps.length === 0) caughtUp.add(key);
+  }
+  return async (log, from) => from >= log.end || caughtUp.has(toKey(log, from));
 }
 
 /** Groups by their IDs, or why they could not be read. */

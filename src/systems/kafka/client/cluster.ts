@@ -128,10 +128,18 @@ export class Cluster {
     });
   }
 
-  askNode(id: Recipient, api: ApiName, fields: Struct, minVersion?: number, pieces?: Pieces): Promise<Fields> {
+  /** @param versions The versions that can be used, or the lowest of them. */
+  askNode(
+    id: Recipient,
+    api: ApiName,
+    fields: Struct,
+    versions?: number | VersionRange,
+    pieces?: Pieces,
+  ): Promise<Fields> {
     const { router, signal } = this;
     const reach = () => (id === "any" ? router.reachAny(signal) : router.reach(id, chooseChannel(api), signal));
-    return this.through(reach, api, fields, signal, { minVersion, pieces });
+    const range = typeof versions === "object" ? versions : { minVersion: versions };
+    return this.through(reach, api, fields, signal, { ...range, pieces });
   }
 
   /** The time in milliseconds for which the cluster may be silent. */

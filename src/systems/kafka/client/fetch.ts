@@ -24,6 +24,8 @@ export interface AbortedTransaction {
 }
 
 export interface FetchPosition extends PartitionName {
+  /** If all positions have one, the broker checks that the topic was not replaced. Before Kafka 3.1, that is "unsupported". */
+  readonly topicId?: string;
   readonly offset: bigint;
   /** A limit for this partition. It applies only if it is below `FetchLimits.bytes`. */
   readonly bytes?: number;
@@ -48,6 +50,9 @@ export type FetchResult = Fetched | "outside" | "delayed" | { readonly error: nu
 /** The offset before which a request with this isolation gets records. */
 export const readableEnd = ({ lastStableOffset, highWatermark }: Fetched, isolation: Isolation): bigint =>
   isolation === 1 && lastStableOffset >= 0n ? lastStableOffset : highWatermark;
+
+const BY_NAME = { minVersion: 4, maxVersion: 12 };
+const BY_ID = { minVersion: 13, maxVersion: 13 };
 
 const RETRY_PAUSES_MS = [0, 100, 300, 600];
 
@@ -104,6 +109,7 @@ async function fetchWithinQuota(
   name: Text & object,
 ): Promise<(FetchResult | undefined)[]> {
   const throttle = cluster.getThrottle(leader);
+  const isById = positions.length > 0 && positions.every(({ topicId }) => topicId);
   for (;;) {
     const { waitMs } = throttle;
     if (waitMs > 0) {
@@ -111,13 +117,13 @@ async function fetchWithinQuota(
       await pause(waitMs, cluster.signal);
     }
     const request = fetchRequest(positions, halved(limits, throttle.rejections));
-    const response = await cluster.askNode(leader, "Fetch", request, 4);
+    const response = await cluster.askNode(leader, "Fetch", request, isById ? BY_ID : BY_NAME);
     const error = response.number("errorCode", ErrorCode.NONE);
     if (error) throw responseFailure(error, name);
     const throttleTimeMs = response.number("throttleTimeMs", 0);
     const isRejected = throttleTimeMs > 0 && !response.list("responses").length;
     throttle.record(throttleTimeMs, isRejected);
-    if (!isRejected) return parseFetchResults(response, positions);
+    if (!isRejected) return parseFetchResults(response, positions, isById ? "topicId" : "topic");
   }
 }
 
@@ -136,6 +142,7 @@ function fetchRequest(
     sessionEpoch: -1,
     topics: [...Map.groupBy(positions, ({ topic }) => topic)].map(([topic, wanted]) => ({
       topic,
+      topicId: wanted[0]?.topicId ?? null,
       partitions: wanted.map(({ partition, offset, bytes: own = bytes }) => ({
         partition,
         currentLeaderEpoch: -1,
@@ -150,14 +157,18 @@ function fetchRequest(
   };
 }
 
-function parseFetchResults(response: Fields, positions: readonly FetchPosition[]): (FetchResult | undefined)[] {
+function parseFetchResults(
+  response: Fields,
+  positions: readonly FetchPosition[],
+  field: "topic" | "topicId",
+): (FetchResult | undefined)[] {
   const found = new Map<string, FetchResult>();
   for (const topic of response.list("responses")) {
     for (const partition of topic.list("partitions")) {
-      found.set(`${partition.number("partitionIndex")} ${topic.string("topic")}`, readFetched(partition));
+      found.set(`${partition.number("partitionIndex")} ${topic.string(field)}`, readFetched(partition));
     }
   }
-  return positions.map(({ topic, partition }) => found.get(`${partition} ${topic}`));
+  return positions.map((position) => found.get(`${position.partition} ${position[field]}`));
 }
 
 function readFetched(found: Fields): FetchResult {

@@ -195,9 +195,11 @@ export const isAbsent = ({ error }: Topic): boolean =>
   error === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || error === ErrorCode.INVALID_TOPIC_EXCEPTION;
 
 /** The current state of a topic; undefined if it does not exist. */
-export async function findTopic(cluster: Cluster, name: string): Promise<Topic | undefined> {
-  const { topics } = await fetchMetadata(cluster, [name]);
-  const topic = topics.find((candidate) => candidate.name === name);
+export const findTopic = async (cluster: Cluster, name: string): Promise<Topic | undefined> =>
+  pickTopic(await fetchUnsortedMetadata(cluster, [name]), name);
+
+function pickTopic({ topics }: UnsortedMetadata, name: string): Topic | undefined {
+  const topic = topics.get(name);
   if (!topic || isAbsent(topic)) return undefined;
   if (topic.error && topic.error !== ErrorCode.LEADER_NOT_AVAILABLE) {
     throw responseFailure(topic.error, text("The topic {0}", name));
@@ -206,8 +208,12 @@ export async function findTopic(cluster: Cluster, name: string): Promise<Topic |
 }
 
 /** Fetches the current state of a topic. Rejects if it does not exist. */
-export async function needTopic(cluster: Cluster, name: string): Promise<Topic> {
-  const topic = await findTopic(cluster, name);
+export const needTopic = async (cluster: Cluster, name: string): Promise<Topic> =>
+  requireTopic(await fetchUnsortedMetadata(cluster, [name]), name);
+
+/** One of the topics that were asked for. Throws if it does not exist. */
+export function requireTopic(metadata: UnsortedMetadata, name: string): Topic {
+  const topic = pickTopic(metadata, name);
   if (topic) return topic;
   throw new Failure({
     code: "notFound",
@@ -217,7 +223,8 @@ export async function needTopic(cluster: Cluster, name: string): Promise<Topic> 
 }
 
 export function needPartition(topic: Topic, index: number): Partition {
-  const partition = topic.partitions.find((candidate) => candidate.index === index);
+  const usual = topic.partitions[index];
+  const partition = usual?.index === index ? usual : topic.partitions.find((candidate) => candidate.index === index);
   if (partition) return partition;
   throw new Failure({ code: "notFound", what: text("The topic {0} has no partition {1}.", topic.name, index) });
 }

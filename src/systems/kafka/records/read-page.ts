@@ -4,19 +4,33 @@ import { gap } from "../../../core/coverage";
 import { Failure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
 import type { Cluster } from "../client/cluster";
-import { type PartitionName, withLeader } from "../client/metadata";
+import { fetchUnsortedMetadata, type PartitionName } from "../client/metadata";
 import { fetchExtents, greater, lesser, needExtent, partitionText } from "../client/offsets";
-import { PartitionLog, type Piece, type RecordEntry } from "../client/records/log";
+import type { Piece, RecordEntry } from "../client/records/log";
+import { ReadAhead } from "../client/records/read-ahead";
 
 const PAGE_BYTES = 512 * 1024;
 
+/** Prepares `readPage` for ranges that will be read in this order. Any failure is left to those reads. */
+export async function planPages(cluster: Cluster, ranges: readonly LogRange[]): Promise<ReadAhead> {
+  const names = [...new Set(ranges.map(({ topic }) => topic))];
+  const metadata = ranges.length > 1 ? await fetchUnsortedMetadata(cluster, names).catch(() => undefined) : undefined;
+  return new ReadAhead(
+    ranges.flatMap(({ topic: name, partition, from }) => {
+      const topic = metadata?.topics.get(name);
+      return topic?.partitions[partition]?.index === partition ? { topic, partition, offset: from } : [];
+    }),
+  );
+}
+
 /** Reads the beginning of a range. Each offset is a record, a marker, aborted, or part of a gap. */
-export function readPage(cluster: Cluster, range: LogRange): Promise<LogPage> {
+export function readPage(cluster: Cluster, range: LogRange, readAhead = new ReadAhead([])): Promise<LogPage> {
   const { topic, topicId, partition, from, to } = range;
   const name = { topic, partition };
-  return withLeader(cluster, name, async (leader, { id }) => {
+  return readAhead.withLog(cluster, name, async (log, { id }) => {
+    const { leader } = log;
     if (topicId !== undefined && id !== undefined && id !== topicId) throw logChanged(range);
-    const piece = await new PartitionLog(cluster, leader, name).read(from, to, PAGE_BYTES);
+    const piece = await log.read(from, to, PAGE_BYTES);
     if (piece && piece.next > from) return toPage(piece, range);
     const extents = await fetchExtents(cluster, [{ name: topic, partitions: [{ index: partition, leader }] }]);
     const next = lesser(needExtent(extents, name, leader).start, to);

@@ -15,7 +15,8 @@ const SPARE = 1.03;
 const WIDER = { markers: 2, gap: 16 } as const;
 
 /** One partition's part of a Fetch. */
-export interface PartitionRequest extends Required<FetchPosition> {
+export interface PartitionRequest extends FetchPosition {
+  readonly bytes: number;
   readonly reader: PartitionReader;
   readonly window: Window;
   /** The likely size of the response. Near the end of the log, that is far less than `bytes`. */

@@ -146,15 +146,16 @@ export interface VersionRange {
 
 /**
  * Returns the highest version that both sides support, or undefined if there is none.
- * @param minVersion The lowest version that the caller can use.
+ * @param minVersion The lowest version that the caller can use. `maxVersion` is the highest.
  */
 export function commonVersion(
   { lowest, highest }: Api,
   server: VersionRange | undefined,
   minVersion = lowest,
+  maxVersion = highest,
 ): number | undefined {
   if (!server) return undefined;
-  const version = Math.min(highest, server.maxVersion);
+  const version = Math.min(highest, server.maxVersion, maxVersion);
   return version >= Math.max(lowest, server.minVersion, minVersion) ? version : undefined;
 }
 

@@ -70,13 +70,22 @@ export interface LogReader {
   localStart?(): Promise<bigint | undefined>;
 }
 
+/** What spares a `PartitionLog` requests. */
+interface Shortcuts {
+  /** See `FetchPosition`. */
+  readonly topicId?: string;
+  /** Returns the committed records from an offset on, if they come with those of other partitions. */
+  readonly takeFetched?: (cluster: Cluster, offset: bigint) => Promise<Fetched | undefined>;
+}
+
 export class PartitionLog implements LogReader {
   fetchedBytes = 0;
 
   constructor(
     private readonly cluster: Cluster,
-    private readonly leader: number,
+    readonly leader: number,
     readonly name: PartitionName,
+    private readonly shortcuts: Shortcuts = {},
   ) {}
 
   async read(from: bigint, to: bigint, bytes: number): Promise<Piece | undefined> {
@@ -97,8 +106,10 @@ export class PartitionLog implements LogReader {
   /** Fetches the stored batches from an offset on. Returns undefined if that is outside of the log. */
   async fetch(offset: bigint, bytes: number, isolation: 0 | 1): Promise<Fetched | undefined> {
     const what = partitionText(this.name);
-    const wanted = [{ ...this.name, offset }];
-    const [found] = await fetchLogs(this.cluster, this.leader, wanted, { bytes, isolation }, what);
+    const { topicId, takeFetched } = this.shortcuts;
+    const wanted = [{ ...this.name, topicId, offset }];
+    const shared = isolation === 1 && takeFetched && (await takeFetched(this.cluster, offset));
+    const [found] = shared ? [shared] : await fetchLogs(this.cluster, this.leader, wanted, { bytes, isolation }, what);
     if (!found) throw new MalformedError("no partition in the answer to Fetch");
     if (found === "outside") return undefined;
     if (found === "delayed") throw notDelivered(what);

@@ -26,6 +26,7 @@ export interface RequestOptions {
   readonly channel?: Channel;
   /** the lowest version that can be used */
   readonly minVersion?: number;
+  readonly maxVersion?: number;
   /** a list of a large answer that is processed item by item */
   readonly pieces?: Pieces;
 }
@@ -115,10 +116,10 @@ export class Link {
   private message(
     api: Api,
     fields: Struct,
-    { minVersion, pieces, channel = chooseChannel(api.name) }: RequestOptions,
+    { minVersion, maxVersion, pieces, channel = chooseChannel(api.name) }: RequestOptions,
     signal: AbortSignal,
   ): Message<Fields> {
-    const version = commonVersion(api, this.versions(api.name), minVersion);
+    const version = commonVersion(api, this.versions(api.name), minVersion, maxVersion);
     if (version === undefined) {
       throw new Failure({
         code: "unsupported",

@@ -10,7 +10,7 @@ import { LATEST, listOffsets, partitionText } from "../../client/offsets";
 import { ErrorCode, responseFailure } from "../../client/protocol/errors";
 import { readPage } from "../../records/read-page";
 import type { KafkaEditContext } from "../context";
-import { optionalRead } from "./topic-sample";
+import { readTogether } from "./topic-sample";
 import { nothingWritten } from "./write-record";
 
 const MAX_SHOWN_KEY_BYTES = 100;
@@ -49,13 +49,21 @@ export class KeyWatch {
     private readonly positions: Map<number, bigint>,
   ) {}
 
-  /** Undefined if the ends of the topic cannot be read. */
-  static async start(context: KafkaEditContext, topic: Topic): Promise<KeyWatch | undefined> {
-    const ends = await optionalRead(context, topic.name, (cluster) => listOffsets(cluster, [topic], LATEST, 0));
-    const positions = new Map<number, bigint>();
-    for (const [partition, { offset }] of ends?.found.get(topic.name) ?? [])
-      if (offset !== undefined) positions.set(partition, offset);
-    return ends && new KeyWatch(topic, positions);
+  /** A watch for each topic, or undefined if its ends cannot be read. */
+  static async start(context: KafkaEditContext, topics: readonly Topic[]): Promise<readonly (KeyWatch | undefined)[]> {
+    const ends = await readTogether(context, topics, (cluster, some) => listOffsets(cluster, some, LATEST, 0));
+    return topics.map((topic, at) => {
+      const positions = new Map<number, bigint>();
+      for (const [partition, { offset }] of ends[at]?.found.get(topic.name) ?? [])
+        if (offset !== undefined) positions.set(partition, offset);
+      return ends[at] && new KeyWatch(topic, positions);
+    });
+  }
+
+  /** Whether `assertUnwritten` would have nothing to read or report, if this is the present end of the partition. */
+  isQuiet(partition: number, end: bigint, keys: readonly Buffer[]): boolean {
+    this.skipOwn(partition, end);
+    return this.positions.get(partition) === end && !keys.some((key) => this.written.get(key, partition) === WRITTEN);
   }
 
   /** Rejects if another client has written one of these keys. It does so once for each key, so that the user can go on. */
@@ -81,22 +89,24 @@ export class KeyWatch {
   private async catchUp(context: KafkaEditContext, partition: number): Promise<void> {
     const { name: topic, id: topicId } = this.topic;
     const end = await context.look((cluster) => this.fetchEnd(cluster, partition));
-    const own = this.own.get(partition) ?? new Map<bigint, bigint>();
-    let from = this.positions.get(partition) ?? end;
-    while (from < end) {
-      const afterOwn = own.get(from);
-      if (afterOwn === undefined) {
-        const to = [...own.keys()].find((first) => first > from && first < end) ?? end;
-        const page = await context.look((cluster) => readPage(cluster, { topic, topicId, partition, from, to }));
-        for (const { key } of page.records) if (key) this.written.add(Buffer.from(key), WRITTEN, partition);
-        from = page.next;
-      } else {
-        own.delete(from);
-        from = afterOwn;
-      }
-      this.positions.set(partition, from);
+    for (let from = this.skipOwn(partition, end); from < end; from = this.skipOwn(partition, end)) {
+      const to = [...(this.own.get(partition)?.keys() ?? [])].find((first) => first > from && first < end) ?? end;
+      const page = await context.look((cluster) => readPage(cluster, { topic, topicId, partition, from, to }));
+      for (const { key } of page.records) if (key) this.written.add(Buffer.from(key), WRITTEN, partition);
+      this.positions.set(partition, page.next);
     }
-    this.positions.set(partition, from);
+  }
+
+  /** Moves the position past our own batches, and returns it. Without a position, it begins at `end`. */
+  private skipOwn(partition: number, end: bigint): bigint {
+    const own = this.own.get(partition);
+    let position = this.positions.get(partition) ?? end;
+    for (let next = own?.get(position); next !== undefined && position < end; next = own?.get(position)) {
+      own?.delete(position);
+      position = next;
+    }
+    this.positions.set(partition, position);
+    return position;
   }
 
   private fetchEnd(cluster: Cluster, partition: number): Promise<bigint> {

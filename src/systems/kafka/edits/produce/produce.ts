@@ -124,7 +124,7 @@ export async function recordPlan(
   const { partition, why } = choosePartition(topic, wanted, placement);
   const isGuessed = placement !== undefined && placement.basis !== "observed";
   // Without a sample, the user may not read the topic.
-  const watch = compacted && sample ? await KeyWatch.start(context, topic) : undefined;
+  const [watch] = await KeyWatch.start(context, compacted && sample ? [topic] : []);
   const write = (now: KafkaEditContext, progress: (step: EditStep) => void) => {
     progress({ text: text("Writing to {0}, partition {1}", topic.name, partition) });
     const byKey = key !== undefined && wanted === "";

@@ -1,10 +1,18 @@
 import type { EditOutcome, WrittenRecord } from "../../../../core/contract/edit";
 import { noUndo } from "../../../../core/edits/undo";
-import { Failure } from "../../../../core/failure";
+import { Failure, isFailure } from "../../../../core/failure";
 import { type Text, text } from "../../../../core/text";
 import { invalid } from "../../../kit/edits";
 import { addressIn } from "../../call-context";
-import { isInternal, needPartition, needTopic, type Topic } from "../../client/metadata";
+import {
+  fetchUnsortedMetadata,
+  isInternal,
+  needPartition,
+  needTopic,
+  requireTopic,
+  type Topic,
+  type UnsortedMetadata,
+} from "../../client/metadata";
 import { type Fields, MalformedError, type Struct } from "../../client/protocol/schema";
 import { type KafkaEditContext, notDone, refusal, UncertainFailure } from "../context";
 import { mayBeDone } from "../uncertain-errors";
@@ -27,46 +35,91 @@ export async function writeRecord(context: KafkaEditContext, target: Target, rec
   const outcome = (produced: Produced | UncertainFailure) =>
     buildOutcome(context, topic.name, partition, produced, nothing);
   try {
-    return outcome(await produce(context, target, writeBatch([record])));
+    const request = await prepareProduce(context, [{ ...target, bytes: writeBatch([record]) }]);
+    const [produced] = await produce(context, request);
+    return outcome(produced as Produced);
   } catch (error) {
     if (error instanceof UncertainFailure) return outcome(error);
     throw error;
   }
 }
 
+/** A record batch, and where it goes. */
+export interface Write extends Target {
+  readonly bytes: Uint8Array;
+}
+
+/** The writes of one request. They are for different partitions, and the first one names a failure. */
+export interface ProduceRequest<T extends Write = Write> {
+  readonly leader: number;
+  readonly writes: readonly [T, ...T[]];
+}
+
+/** Finds the leader of the first write, and keeps the others that it can take too. Throws if the first is impossible. */
+export async function prepareProduce<T extends Write>(
+  context: KafkaEditContext,
+  [first, ...others]: readonly [T, ...T[]],
+): Promise<ProduceRequest<T>> {
+  try {
+    const names = new Set([first, ...others].map(({ topic }) => topic.name));
+    const metadata = await context.look((cluster) => fetchUnsortedMetadata(cluster, [...names]));
+    const leader = findLeader(metadata, first);
+    context.tieTo(first.topic);
+    const hasSameLeader = (write: T) => {
+      try {
+        return findLeader(metadata, write) === leader;
+      } catch (error) {
+        if (isFailure(error)) return false;
+        throw error;
+      }
+    };
+    return { leader, writes: [first, ...others.filter(hasSameLeader)] };
+  } catch (error) {
+    throw notDone(error, nothingWritten(first.topic.name, first.partition));
+  }
+}
+
+function findLeader(metadata: UnsortedMetadata, { topic, partition, byKey }: Target): number {
+  const { name } = topic;
+  const changed = (why: Text) =>
+    new Failure({
+      code: "changed",
+      what: nothingWritten(name, partition),
+      why,
+      fix: text("Start again to see a new plan."),
+    });
+  const now = requireWritable(requireTopic(metadata, name));
+  if (now.id !== topic.id) throw changed(text("{0} has been replaced by another topic of the same name.", name));
+  if (byKey && now.partitions.length !== topic.partitions.length)
+    throw changed(text("{0} now has a different number of partitions.", name));
+  const { leader } = needPartition(now, partition);
+  if (leader < 0) throw leaderless(name, partition);
+  return leader;
+}
+
 /**
- * Sends records to the leader of a partition, at most once. Throws an `UncertainFailure` without an answer, and another failure
- * if nothing was written.
+ * Sends a request at most once, and returns the result of each write. Throws an `UncertainFailure` without an answer,
+ * and another failure if nothing was written.
  */
 export async function produce(
   context: KafkaEditContext,
-  { topic, partition, byKey }: Target,
-  batch: Uint8Array,
-): Promise<Produced> {
-  const { name } = topic;
-  const nothing = nothingWritten(name, partition);
-  const changed = (why: Text) =>
-    new Failure({ code: "changed", what: nothing, why, fix: text("Start again to see a new plan.") });
+  { leader, writes }: ProduceRequest,
+): Promise<readonly Produced[]> {
   try {
-    const now = await writableTopic(context, name);
-    if (now.id !== topic.id) throw changed(text("{0} has been replaced by another topic of the same name.", name));
-    context.tieTo(now);
-    if (byKey && now.partitions.length !== topic.partitions.length)
-      throw changed(text("{0} now has a different number of partitions.", name));
-    const { leader } = needPartition(now, partition);
-    if (leader < 0) throw leaderless(name, partition);
-    const request = produceRequest(name, partition, batch, context.brokerTimeout);
-    return await context.send(leader, "Produce", request, (response) => readProduced(response, name, partition));
+    const request = produceRequest(writes, context.brokerTimeout);
+    return await context.send(leader, "Produce", request, (response) => readProduced(response, writes));
   } catch (error) {
-    throw notDone(error, nothing);
+    throw notDone(error, nothingWritten(writes[0].topic.name, writes[0].partition));
   }
 }
 
 /** The topic. Throws if records cannot be written to it by hand. */
-export async function writableTopic(context: KafkaEditContext, name: string): Promise<Topic> {
-  const topic = await context.look((cluster) => needTopic(cluster, name));
+export const writableTopic = async (context: KafkaEditContext, name: string): Promise<Topic> =>
+  requireWritable(await context.look((cluster) => needTopic(cluster, name)));
+
+function requireWritable(topic: Topic): Topic {
   if (!isInternal(topic)) return topic;
-  throw invalid(text("{0} is an internal topic: only Kafka and its tools write to it.", name));
+  throw invalid(text("{0} is an internal topic: only Kafka and its tools write to it.", topic.name));
 }
 
 const leaderless = (topic: string, partition: number): Failure =>
@@ -85,20 +138,26 @@ export interface Produced {
 }
 
 /** @param timeout milliseconds that the leader waits for the other replicas */
-const produceRequest = (topic: string, partition: number, batch: Uint8Array, timeout: number): Struct => ({
+const produceRequest = (writes: readonly Write[], timeout: number): Struct => ({
   transactionalId: null,
   // All replicas in sync.
   acks: -1,
   timeoutMs: timeout,
-  topicData: [{ name: topic, partitionData: [{ index: partition, records: batch }] }],
+  topicData: [...Map.groupBy(writes, ({ topic }) => topic.name)].map(([name, own]) => ({
+    name,
+    partitionData: own.map(({ partition, bytes }) => ({ index: partition, records: bytes })),
+  })),
 });
 
-function readProduced(response: Fields, topic: string, partition: number): Produced {
-  const found = response
-    .list("responses")
-    .find((response) => response.string("name") === topic)
-    ?.list("partitionResponses")
-    .find((response) => response.number("index") === partition);
+function readProduced(response: Fields, writes: readonly Write[]): readonly Produced[] {
+  const found = new Map<string, Fields>();
+  for (const topic of response.list("responses"))
+    for (const partition of topic.list("partitionResponses"))
+      found.set(`${partition.number("index")} ${topic.string("name")}`, partition);
+  return writes.map(({ topic, partition }) => readPartition(found.get(`${partition} ${topic.name}`)));
+}
+
+function readPartition(found: Fields | undefined): Produced {
   if (!found) throw new MalformedError("no partition in the answer to Produce");
   const [first] = found.list("recordErrors");
   const message = first?.optionalString("batchIndexErrorMessage") ?? found.optionalString("errorMessage");

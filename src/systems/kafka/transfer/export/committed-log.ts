@@ -4,7 +4,7 @@ import { Failure } from "../../../../core/failure";
 import { type Text, text } from "../../../../core/text";
 import type { RunCall } from "../../call-context";
 import { readableEnd } from "../../client/fetch";
-import { needPartition, type PartitionName, withLeader } from "../../client/metadata";
+import { needPartition, type PartitionName } from "../../client/metadata";
 import { fetchExtents, lesser, needExtent } from "../../client/offsets";
 import { MalformedError } from "../../client/protocol/schema";
 import {
@@ -13,7 +13,8 @@ import {
   type RecordBatch,
   readBatchesBefore,
 } from "../../client/records/batch";
-import { batchFailure, PartitionLog, Transactions } from "../../client/records/log";
+import { batchFailure, Transactions } from "../../client/records/log";
+import type { PlannedRead, ReadAhead } from "../../client/records/read-ahead";
 import { type LogRecord, RecordCursor } from "../../client/records/record-cursor";
 import { logChanged, skipOffsets } from "../../records/read-page";
 import { toLineStart } from "../lines";
@@ -25,6 +26,14 @@ export interface Omissions {
   readonly gaps: Gap[];
   /** selected records of aborted transactions */
   aborted: number;
+}
+
+/** What the logs of one export share. */
+export interface ExportContext {
+  readonly run: RunCall;
+  readonly readAhead: ReadAhead;
+  readonly omissions: Omissions;
+  readonly signal: AbortSignal;
 }
 
 /** The batches of one response. */
@@ -39,6 +48,13 @@ interface Stretch {
 /** A selected record with no other within so many offsets is fetched with its batch alone. */
 const MIN_LONE_DISTANCE = 1_000n;
 const LONE_FETCH_BYTES = 1_024;
+/** A response for several partitions has no batch that exceeds its limit. Those of a Java producer have 16 KB. */
+const SELECTED_FIRST_BYTES = 32 * 1024;
+
+export const planFirstRead = ({ topic, partition, start, offsets }: SelectedLog): PlannedRead =>
+  offsets
+    ? { topic, partition, offset: offsets[0] ?? start, bytes: SELECTED_FIRST_BYTES }
+    : { topic, partition, offset: start };
 
 /** Reads the committed records of a partition one at a time. It holds two responses and one decompressed batch. */
 export class CommittedLog {
@@ -58,11 +74,9 @@ export class CommittedLog {
   private readonly cursor = new RecordCursor();
 
   constructor(
-    private readonly run: RunCall,
+    private readonly context: ExportContext,
     private readonly log: SelectedLog,
     private readonly fetchBytes: number,
-    private readonly omissions: Omissions,
-    private readonly signal: AbortSignal,
   ) {
     this.name = { topic: log.topic.name, partition: log.partition };
     this.lineStart = toLineStart(this.name);
@@ -120,7 +134,7 @@ export class CommittedLog {
     this.absent += this.pass(batch.firstOffset);
     if (batch.control || (offsets && (offsets[this.selectedAt] ?? end) > batch.lastOffset)) return;
     if (outcome === "aborted") {
-      if (offsets) this.omissions.aborted += this.pass(batch.lastOffset + 1n);
+      if (offsets) this.context.omissions.aborted += this.pass(batch.lastOffset + 1n);
       return;
     }
     try {
@@ -132,19 +146,21 @@ export class CommittedLog {
   }
 
   private skipUnreadable(batch: RecordBatch, error: unknown): void {
-    this.omissions.gaps.push(skipOffsets(batchFailure(this.name, batch, error).what, this.pass(batch.lastOffset + 1n)));
+    this.context.omissions.gaps.push(
+      skipOffsets(batchFailure(this.name, batch, error).what, this.pass(batch.lastOffset + 1n)),
+    );
   }
 
   private async loadStretch(): Promise<boolean> {
     const { offsets, end } = this.log;
     const { next, why } = this.stretch;
-    if (why) this.omissions.gaps.push(skipOffsets(why, this.pass(next)));
+    if (why) this.context.omissions.gaps.push(skipOffsets(why, this.pass(next)));
     else this.absent += this.pass(next);
     const from = offsets ? (offsets[this.selectedAt] ?? end) : next;
     if (from >= end) {
       const count = offsets && this.absent + offsets.length - this.selectedAt;
       if (count)
-        this.omissions.gaps.push(
+        this.context.omissions.gaps.push(
           gap(text("They are not in {0}: retention or compaction may have removed them.", this.name.topic), {
             count,
             unit: "records",
@@ -164,10 +180,12 @@ export class CommittedLog {
   private fetch(from: bigint, bytes: number): Promise<Stretch> {
     const { name } = this;
     const { topic, partition, end } = this.log;
-    return awaitLeader(this.run, this.signal, ({ cluster }) =>
-      withLeader(cluster, name, async (leader, current): Promise<Stretch> => {
+    const { run, readAhead, signal } = this.context;
+    return awaitLeader(run, signal, ({ cluster }) =>
+      readAhead.withLog(cluster, name, async (log, current): Promise<Stretch> => {
+        const { leader } = log;
         if (current.id !== topic.id) throw logChanged(name);
-        const fetched = await new PartitionLog(cluster, leader, name).fetch(from, bytes, 1);
+        const fetched = await log.fetch(from, bytes, 1);
         if (!fetched) {
           const extents = await fetchExtents(cluster, [
             { name: topic.name, partitions: [{ index: partition, leader }] },

@@ -3,11 +3,12 @@ import type { SchemaRegistry } from "../../../../core/contract/decoding";
 import type { ExportPage, ExportRequest } from "../../../../core/contract/transfer";
 import { JsonWriter } from "../../../../core/json/json-writer";
 import type { RunCall } from "../../call-context";
+import { ReadAhead } from "../../client/records/read-ahead";
 import type { LogRecord } from "../../client/records/record-cursor";
 import { resolveTopics } from "../../search/plan";
 import { type KafkaTarget, requireTarget } from "../../target";
 import { type Note, writeRecordLine } from "../lines";
-import { CommittedLog, type Omissions } from "./committed-log";
+import { CommittedLog, type ExportContext, type Omissions, planFirstRead } from "./committed-log";
 import { findLogs, LogSelection, type SelectedLog } from "./select-logs";
 import { TopicNotes } from "./topic-notes";
 
@@ -46,12 +47,12 @@ async function* readRecords(
   else
     for (const place of places)
       for (const target of await expandPlace(run, requireTarget(place), signal)) selection.add(target);
-  const topics = new Map<string, SelectedLog[]>();
-  for (const [name, selected] of selection.topics)
-    topics.set(name, await run(signal, ({ cluster }) => findLogs(cluster, name, selected)));
+  const topics = await run(signal, ({ cluster }) => findLogs(cluster, selection));
   selection.topics.clear();
-  const of = [...topics.values()].flat().reduce((sum, log) => sum + countOffsets(log), 0);
+  const filled = [...topics.values()].flat().filter(countOffsets);
+  const of = filled.reduce((sum, log) => sum + countOffsets(log), 0);
   const omissions: Omissions = { gaps: [], aborted: 0 };
+  const context: ExportContext = { run, readAhead: new ReadAhead(filled.map(planFirstRead)), omissions, signal };
   const writer = new JsonWriter();
   const writeNote = (note: Note) => writer.writeLine(note);
   let items = 0;
@@ -65,7 +66,7 @@ async function* readRecords(
     const notes = new TopicNotes(topic, run, registry, omissions.gaps);
     if (logs[0]) writeNote({ topic, partitionCount: logs[0].topic.partitions.length });
     for (const waiting = logs.filter(countOffsets); waiting.length;) {
-      const merged = await openLogs(run, waiting.splice(0, MAX_MERGED_LOGS), omissions, signal);
+      const merged = await openLogs(context, waiting.splice(0, MAX_MERGED_LOGS));
       while (merged.length) {
         const log = merged.reduce(chooseEarlier);
         const record = log.head as LogRecord;
@@ -91,9 +92,9 @@ async function expandPlace(run: RunCall, target: KafkaTarget, signal: AbortSigna
 const countOffsets = ({ offsets, start, end }: SelectedLog): number => offsets?.length ?? Number(end - start);
 
 /** The logs that have a record. */
-async function openLogs(run: RunCall, logs: readonly SelectedLog[], omissions: Omissions, signal: AbortSignal) {
+async function openLogs(context: ExportContext, logs: readonly SelectedLog[]) {
   const fetchBytes = Math.min(MAX_FETCH_BYTES, Math.floor(MERGE_BYTES / logs.length));
-  const opened = logs.map((log) => new CommittedLog(run, log, fetchBytes, omissions, signal));
+  const opened = logs.map((log) => new CommittedLog(context, log, fetchBytes));
   await Promise.all(opened.map((log) => log.load()));
   return opened.filter(({ head }) => head);
 }

@@ -2,8 +2,15 @@ import { getOrCreate } from "../../../../core/collections/group-by";
 import { text } from "../../../../core/text";
 import { invalid } from "../../../kit/edits";
 import type { Cluster } from "../../client/cluster";
-import { needPartition, needTopic, requireLeader, type Topic } from "../../client/metadata";
-import { fetchExtents, needExtent } from "../../client/offsets";
+import {
+  fetchUnsortedMetadata,
+  needPartition,
+  type Partition,
+  requireLeader,
+  requireTopic,
+  type Topic,
+} from "../../client/metadata";
+import { type Extents, fetchExtents, needExtent } from "../../client/offsets";
 import type { KafkaTarget } from "../../target";
 
 /** What is exported of one partition. */
@@ -39,12 +46,21 @@ export class LogSelection {
   }
 }
 
-export async function findLogs(cluster: Cluster, name: string, selection: TopicSelection): Promise<SelectedLog[]> {
-  const topic = await needTopic(cluster, name);
-  const partitions = selection.isWhole
-    ? topic.partitions
-    : [...selection.partitions.keys()].map((index) => needPartition(topic, index));
-  const extents = await fetchExtents(cluster, [{ name, partitions }]);
+/** The selected logs by topic, with one request for all metadata and two to each leader. */
+export async function findLogs(cluster: Cluster, { topics }: LogSelection): Promise<Map<string, SelectedLog[]>> {
+  const metadata = await fetchUnsortedMetadata(cluster, [...topics.keys()]);
+  const wanted = [...topics].map(([name, selection]) => {
+    const topic = requireTopic(metadata, name);
+    const partitions = selection.isWhole
+      ? topic.partitions
+      : [...selection.partitions.keys()].map((index) => needPartition(topic, index));
+    return { name, topic, partitions, selection };
+  });
+  const extents = await fetchExtents(cluster, wanted);
+  return new Map(wanted.map((one) => [one.name, listLogs(one.topic, one.partitions, one.selection, extents)]));
+}
+
+function listLogs(topic: Topic, partitions: readonly Partition[], selection: TopicSelection, extents: Extents) {
   return partitions
     .toSorted((one, other) => one.index - other.index)
     .map(({ index: partition }) => {
@@ -56,7 +72,7 @@ export async function findLogs(cluster: Cluster, name: string, selection: TopicS
         topic,
         partition,
         offsets,
-        ...needExtent(extents, { topic: name, partition }, requireLeader(topic, partition)),
+        ...needExtent(extents, { topic: topic.name, partition }, requireLeader(topic, partition)),
       };
     });
 }

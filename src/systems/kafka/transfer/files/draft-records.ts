@@ -6,7 +6,7 @@ import type { ImportInput } from "../../../../core/contract/transfer";
 import { TimeSlice } from "../../../../core/deadline";
 import { asRoutine } from "../../../../core/edits/routine";
 import { Failure, isFailure } from "../../../../core/failure";
-import { advise, joinSentences, type Text, text } from "../../../../core/text";
+import { advise, joinSentences, size, type Text, text } from "../../../../core/text";
 import { nameList } from "../../../../decoders/encode/input-values";
 import type { Span } from "../../../../decoders/encode/problems";
 import { badLine } from "../../../kit/transfer/lines";
@@ -65,7 +65,7 @@ interface DraftOptions {
 export async function openDraftRecords(
   input: Pick<ImportInput, "name">,
   content: string,
-  { target, openTopic, seed = createSeed() }: FileContext,
+  { target, lookAhead, openTopic, seed = createSeed() }: FileContext,
   { only, isGuessed }: DraftOptions,
   signal: AbortSignal,
 ): Promise<RecordFile> {
@@ -82,6 +82,7 @@ export async function openDraftRecords(
   }
   problems.assertValid({ advice: isGuessed && target && topics.size === 0 ? SEND_AS_VALUE : undefined });
   const sources = new Map<string, DocumentSource>();
+  if (!target) await lookAhead?.(topics.keys());
   for (const [name, { offset }] of topics) {
     const explain = (error: unknown): never => {
       if (!isFailure(error) || error.code !== "notFound") throw error;
@@ -96,6 +97,7 @@ export async function openDraftRecords(
     seed,
     describe: () => [
       ...describeRedirection([...topics.keys()], target?.topic.name),
+      ...describeSize(generator.totalBytes),
       ...problems.describe(),
       ...describeSchemas(generator.schemas),
     ],
@@ -108,6 +110,12 @@ function describeRedirection(topics: readonly string[], target: string | undefin
   if (target === undefined || others.length === 0) return [];
   return [text("All records go to {0}, although the file names {1}.", target, nameList(others))];
 }
+
+/** `repeat` hides the size, so the plan states it from here on. */
+const MIN_STATED_BYTES = 10 * 1024 * 1024;
+
+const describeSize = (bytes: number): readonly Text[] =>
+  bytes < MIN_STATED_BYTES ? [] : [text("The file's records have about {0} together.", size(bytes))];
 
 function describeSchemas(schemas: ReadonlySet<RegisteredSchema>): readonly Text[] {
   const names = new Set([...schemas].map(nameSchema));

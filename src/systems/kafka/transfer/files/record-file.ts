@@ -23,6 +23,8 @@ export interface RecordFile {
 export interface FileContext {
   /** The topic that the user has chosen. Without one, each record goes to its own. */
   readonly target: DocumentSource | undefined;
+  /** Tells which topics will be opened, so that they are read together. */
+  lookAhead?(names: Iterable<string>): Promise<void>;
   openTopic(name: string): Promise<DocumentSource>;
   /** The `seed` of the import that this one continues. */
   readonly seed: string | undefined;

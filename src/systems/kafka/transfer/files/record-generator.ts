@@ -1,6 +1,7 @@
 // Generates the records of a records file. Each pass begins with the same seed, so they need not fit into memory.
 import type { RegisteredSchema } from "../../../../core/contract/decoding";
 import { TimeSlice } from "../../../../core/deadline";
+import { size, text } from "../../../../core/text";
 import type { DocumentSource } from "../../edits/compose/source";
 import { measureContent } from "../../edits/produce/record-batch";
 import { type EntryEncoder, EntryEncoders, generateValues } from "../../edits/records-file/entry-encoder";
@@ -17,7 +18,12 @@ const PAGE_BYTES = 256 * 1024;
 /** The encoder of a repeated entry has the results of the first pass, but takes some kilobytes. Other entries are encoded again. */
 const MAX_KEPT_ENCODERS = 10_000;
 
+/** @limit Edits | The records of a records file, together | {size} */
+const MAX_TOTAL_BYTES = 4 * 1024 * 1024 * 1024;
+
 export class RecordGenerator {
+  /** The size of all records. It is known after the first pass. */
+  totalBytes = 0;
   private readonly encoders: EntryEncoders;
   /** By the offset of their entry. */
   private readonly kept = new Map<number, EntryEncoder>();
@@ -44,6 +50,7 @@ export class RecordGenerator {
     const slice = new TimeSlice();
     const page: FileRecord[] = [];
     let bytes = 0;
+    let total = 0;
     for (const entry of this.file.readEntries()) {
       if (slice.isOver) await slice.next(signal);
       const line = problems.findLine(entry.span.offset);
@@ -64,8 +71,11 @@ export class RecordGenerator {
           value: value instanceof Promise ? await value : value,
           headers: encoder.headers(values, problems),
         };
+        const recordBytes = measureContent(record);
+        if (counter === 1) this.checkTotal(entry, total + recordBytes * entry.repeat);
         if (problems.errorCount) problems.assertValid({ repetition: counter });
-        bytes += measureContent(record);
+        bytes += recordBytes;
+        total += recordBytes;
         const isFull = page.push(record) === PAGE_RECORDS || bytes >= PAGE_BYTES;
         // A schema can take seconds for one value.
         if ((isFull || key instanceof Promise || value instanceof Promise) && slice.isOver) await slice.next(signal);
@@ -74,7 +84,21 @@ export class RecordGenerator {
         bytes = 0;
       }
     }
+    this.totalBytes = total;
     yield page;
+  }
+
+  /** @param expected assumes that all repetitions have the size of the first, so that none need be generated */
+  private checkTotal({ span }: RecordEntry, expected: number): void {
+    if (expected <= MAX_TOTAL_BYTES) return;
+    this.problems.add(
+      span,
+      text(
+        "With this entry, the records would have about {0}. A file can produce at most {1}, so lower “repeat”.",
+        size(expected),
+        size(MAX_TOTAL_BYTES),
+      ),
+    );
   }
 
   private async open(entry: RecordEntry, first: PlaceholderValues, signal: AbortSignal): Promise<EntryEncoder> {

@@ -40,7 +40,7 @@ export async function checkFile(context: KafkaEditContext, file: RecordFile, rou
         sent.at = Math.max(sent.at, sentAt);
         if (router.skips(entry)) continue;
       }
-      const preparing = router.prepare(context, entry);
+      const preparing = router.prepare(context, entry, page);
       if (preparing) await preparing;
       const routed = router.route(entry);
       const { destination, partition, seen, passed } = routed.lane;

@@ -47,7 +47,8 @@ export async function draftImport(
   };
   const chosen = router.target.topic === undefined ? undefined : await openTopic(router.target.topic);
   const seed = parseResumeSeed(options.resumeAt);
-  const file = await openRecordFile(input, { target: chosen, openTopic, seed }, options, signal);
+  const lookAhead = (names: Iterable<string>) => router.lookAhead(context, names);
+  const file = await openRecordFile(input, { target: chosen, lookAhead, openTopic, seed }, options, signal);
   const { topics, digest: outline, aborted, sent, routes } = await checkFile(context, file, router);
   const digest = crc32(`${input.checksum}`, outline >>> 0);
   if (
@@ -198,7 +199,7 @@ async function applyImport(
   signal: AbortSignal,
 ): Promise<DraftOutcome<KafkaEditContext>> {
   const { router, digest, file } = plan;
-  for (const { topic, limits } of router.destinations.values()) await assertSameRetention(context, topic.name, limits);
+  await assertSameRetention(context, [...router.destinations.values()]);
   const lanes = router.lanes.filter((lane) => lane.total > lane.passed);
   const total = countUnsent(lanes);
   const meter = new Meter(progress, total);
@@ -208,7 +209,7 @@ async function applyImport(
       meter.add(records, () => plural(total, "{1} of 1 record", "{1} of {0} records", count(sender.sent))),
   });
   await sender.send(file);
-  const { sent, failure, unconfirmed } = sender;
+  const { sent, failures, unconfirmed } = sender;
   const unsent = countUnsent(lanes);
   const left = unsent ? [text("Did not send {0}.", portion(unsent, total, "records"))] : [];
   // The file of a copy is removed, and an editor's text may have none, so only `rest` can continue those.
@@ -220,7 +221,7 @@ async function applyImport(
           formatResumePoint(digest, router.listProgress(), file.seed),
         ),
       );
-    if (unconfirmed)
+    if (unconfirmed.size)
       left.push(
         text(
           "If the unconfirmed records are missing from the topic, use --resume-at {0}",
@@ -228,10 +229,10 @@ async function applyImport(
         ),
       );
   }
-  const sideEffects = unconfirmed ? [...new Set([FOLLOWS_UNCONFIRMED, ...plan.sideEffects])] : plan.sideEffects;
+  const sideEffects = unconfirmed.size ? [...new Set([FOLLOWS_UNCONFIRMED, ...plan.sideEffects])] : plan.sideEffects;
   return {
     done: sent ? [text("Sent {0}.", portion(sent, total, "records"))] : [],
-    failed: failure ? [failure] : [],
+    failed: failures,
     left,
     changed: lanes.map(({ destination, partition }) =>
       addressIn(context, "topics", destination.topic.name, `${partition}`),
@@ -239,7 +240,7 @@ async function applyImport(
     appended: [...sender.lastOffsets].map(([{ destination, partition }, offset]) =>
       locateRecord(context, destination.topic.name, partition, offset),
     ),
-    rest: unsent ? draftRest({ ...plan, sideEffects }, failure?.cause) : undefined,
+    rest: unsent ? draftRest({ ...plan, sideEffects }, failures[0]?.cause) : undefined,
   };
 }
 

@@ -1,56 +1,61 @@
-import type { SourceRecord } from "../../../../core/contract/transfer";
 import { Failure, isFailure } from "../../../../core/failure";
 import { plural, text } from "../../../../core/text";
+import { LATEST, listOffsets } from "../../client/offsets";
 import { comparing, type KafkaEditContext, refusal, UncertainFailure, uncertainResponse } from "../../edits/context";
 import { BatchBuilder, compressBatch, estimateSize } from "../../edits/produce/record-batch";
-import { mayBeWritten, nothingWritten, produce } from "../../edits/produce/write-record";
+import {
+  mayBeWritten,
+  nothingWritten,
+  type Produced,
+  type ProduceRequest,
+  prepareProduce,
+  produce,
+} from "../../edits/produce/write-record";
 import type { RecordFile } from "../files/record-file";
-import { type FileRecord, NO_HEADERS } from "../lines";
+import { NO_HEADERS } from "../lines";
+import { type Batch, BatchQueue, MAX_REQUEST_BYTES, type QueuedBatch } from "./batch-queue";
 import { type Lane, type RoutedRecord, type Router, toSourceRecord } from "./router";
 
-/** Brokers accept 1,000,012 bytes or more by default. */
-const MAX_BATCH_BYTES = 1_000_000;
-/** for the unsent batches of all partitions */
+/** for the unfinished batches of all partitions */
 const MAX_BUFFERED_BYTES = 16 * 1024 * 1024;
-/** Full batches that may wait while the file is read further. Partitions often fill theirs at the same time. */
-const MAX_QUEUED_BATCHES = 8;
+/** An export interleaves so many partitions. */
+const USUAL_OPEN_BATCHES = 32;
+/** for the batches that may wait while the file is read further. Partitions often fill theirs at the same time. */
+const MAX_QUEUED_BYTES = 8 * MAX_REQUEST_BYTES;
+/** While the file is being read, less than this waits for more. */
+const MIN_REQUEST_BYTES = MAX_REQUEST_BYTES / 2;
 
-interface Batch {
-  readonly lane: Lane;
-  readonly builder: BatchBuilder;
-  readonly memory: Buffer;
-  /** without its content, which shares its memory with its neighbors in the file */
-  readonly first: FileRecord;
-  /** Empty unless the topic has a `watch`. */
-  readonly keys: Buffer[];
-  /** Empty unless the import has a `history`. */
-  readonly sources: SourceRecord[];
-}
+/** Ends the comparison before a request, because some of its batches need one of their own. */
+class Regrouped extends Error {}
 
-/** Gets the number of records of each batch: before its request, and after its confirmation. */
+/** Gets the number of records of each request: before it is sent, and as far as they are confirmed. */
 export interface SendListener {
   onSending(records: number): void;
   onSent(records: number): void;
 }
 
 /**
- * Sends each record at most once. One request is under way at a time and the first failure ends all, so no record
- * overtakes another, and at most one batch is in doubt.
+ * Sends each record at most once. One request is under way at a time, with at most one batch for each partition, and
+ * the first failure ends all. So no record overtakes another, and at most one request is in doubt.
  */
 export class RecordSender {
   sent = 0;
-  failure: Failure | undefined;
-  /** the batch without a response, which counts as passed */
-  unconfirmed: { readonly lane: Lane; readonly count: number } | undefined;
+  /** One for each unconfirmed batch, and one for the first refusal. */
+  readonly failures: Failure[] = [];
+  /** The sizes of the batches without a response, which count as passed. */
+  readonly unconfirmed = new Map<Lane, number>();
   /** The offset of the last confirmed record of each lane. */
   readonly lastOffsets = new Map<Lane, bigint>();
-  private maxBytes: number;
+  private maxBytes = MAX_REQUEST_BYTES;
+  private readonly laneCount: number;
   private needsSmallerBatches = false;
-  private hasLargeBatch = false;
   private readonly batches = new Map<Lane, Batch>();
   /** Buffers of sent batches. New ones would live long enough to need full garbage collections. */
   private readonly spareMemory: Buffer[] = [];
-  private readonly queue: Promise<void>[] = [];
+  private queue = new BatchQueue();
+  /** The request that is under way. It stays if it ends with an unexpected error. */
+  private request: Promise<void> | undefined;
+  private isFileRead = false;
 
   /** @param signal stops between two requests, unlike that of `context`, so that stopping leaves no doubt */
   constructor(
@@ -59,26 +64,27 @@ export class RecordSender {
     private readonly signal: AbortSignal,
     private readonly listener: SendListener,
   ) {
-    const used = router.lanes.filter(({ total, passed }) => total > passed);
-    this.maxBytes = Math.min(MAX_BATCH_BYTES, Math.ceil(MAX_BUFFERED_BYTES / used.length));
+    this.laneCount = router.lanes.filter(({ total, passed }) => total > passed).length;
   }
 
   async send(file: RecordFile): Promise<void> {
     do {
       this.needsSmallerBatches = false;
+      this.isFileRead = false;
       this.batches.clear();
+      this.queue = new BatchQueue();
       this.router.rewind();
       try {
-        await this.readFile(file).finally(() => Promise.all(this.queue.splice(0)));
+        await this.readFile(file).finally(() => this.sendDownTo(-1));
       } catch (error) {
         if (!isFailure(error)) throw error;
-        if (!this.signal.aborted) this.failure ??= error;
+        if (!this.signal.aborted && !this.failures.length) this.failures.push(error);
       }
-    } while (this.needsSmallerBatches && !this.failure);
+    } while (this.needsSmallerBatches && !this.failures.length);
   }
 
   private get isStopped(): boolean {
-    return this.needsSmallerBatches || this.failure !== undefined || this.signal.aborted;
+    return this.needsSmallerBatches || this.failures.length > 0 || this.signal.aborted;
   }
 
   private async readFile(file: RecordFile): Promise<void> {
@@ -87,23 +93,31 @@ export class RecordSender {
       for (const entry of page)
         if (!("line" in entry)) this.router.addNote(entry);
         else if (!this.router.skips(entry)) this.add(this.router.route(entry), now);
-      while (this.queue.length > (this.hasLargeBatch ? 0 : MAX_QUEUED_BATCHES)) await this.queue.shift();
-      this.hasLargeBatch = false;
+      await this.sendDownTo(MAX_QUEUED_BYTES);
       if (this.isStopped) return;
     }
     for (const batch of this.batches.values()) this.enqueue(batch);
+    this.isFileRead = true;
   }
 
   private add({ record, lane }: RoutedRecord, now: number): void {
     if (lane.seen <= lane.passed) return;
-    const maxBytes = Math.min(this.maxBytes, lane.destination.limits.maxBatchBytes);
-    let batch = this.batches.get(lane);
-    if (!batch || batch.builder.size + estimateSize(record) > maxBytes) {
-      if (batch) this.enqueue(batch);
-      const memory = this.spareMemory.pop() ?? Buffer.allocUnsafe(maxBytes);
+    const previous = this.batches.get(lane);
+    let batch = previous;
+    if (!batch || batch.builder.size + estimateSize(record) > batch.maxBytes) {
+      if (previous) this.enqueue(previous);
+      const sharers = Math.min(this.laneCount, Math.max(USUAL_OPEN_BATCHES, this.batches.size + 1));
+      const maxBytes = Math.min(
+        this.maxBytes,
+        Math.ceil(MAX_BUFFERED_BYTES / sharers),
+        lane.destination.limits.maxBatchBytes,
+      );
+      // The first batch of a partition grows with its records, since there may be few.
+      const memory = previous && (this.spareMemory.pop() ?? Buffer.allocUnsafe(maxBytes));
       batch = {
         lane,
         builder: new BatchBuilder(memory),
+        maxBytes,
         memory,
         first: { ...record, key: null, value: null, headers: NO_HEADERS },
         keys: [],
@@ -116,70 +130,125 @@ export class RecordSender {
     if (source) batch.sources.push(source);
     const { timestamp = now } = record;
     batch.builder.add(record, this.router.renews(lane.destination.limits, Number(timestamp)) ? now : timestamp);
-    if (batch.builder.size > maxBytes) this.enqueue(batch);
+    if (batch.builder.size > batch.maxBytes || lane.seen === lane.total) this.enqueue(batch);
   }
 
   private enqueue(batch: Batch): void {
     this.batches.delete(batch.lane);
-    this.hasLargeBatch ||= batch.builder.size > MAX_BATCH_BYTES;
-    const sending = Promise.resolve(this.queue.at(-1)).then(() => this.sendBatch(batch));
-    // An error is thrown where the queue is awaited.
-    sending.catch(() => {});
-    this.queue.push(sending);
+    this.queue.add(batch);
   }
 
-  private async sendBatch({ lane, builder, memory, first, keys, sources }: Batch): Promise<void> {
-    if (this.isStopped) return;
-    const { count, size } = builder;
-    this.listener.onSending(count);
+  /** Starts sending, and waits while a request is under way and more than so many bytes are queued. */
+  private async sendDownTo(bytes: number): Promise<void> {
+    this.sendNext();
+    while (this.request && this.queue.bytes > bytes) await this.request;
+  }
+
+  private sendNext(): void {
+    if (this.request || this.isStopped || (!this.isFileRead && this.queue.bytes < MIN_REQUEST_BYTES)) return;
+    const [first, ...others] = this.queue.choose();
+    if (!first) return;
+    this.request = this.sendRequest([first, ...others]).then(() => {
+      this.request = undefined;
+      this.sendNext();
+    });
+    // An error is thrown where the request is awaited.
+    this.request.catch(() => {});
+  }
+
+  /** A batch that is neither written nor a cause to stop stays in the queue. */
+  private async sendRequest(chosen: ProduceRequest<QueuedBatch>["writes"]): Promise<void> {
+    let batches = chosen;
     try {
-      const firstOffset = await this.write(lane, builder.finish(), keys);
-      lane.destination.watch?.noteOwn(lane.partition, firstOffset, count);
-      this.lastOffsets.set(lane, firstOffset + BigInt(count - 1));
-      lane.passed += count;
-      this.spareMemory.push(memory);
-      this.sent += count;
-      this.router.options.sendAgain?.history?.add(sources, lane.destination.topic.name);
-      this.listener.onSent(count);
+      const request = await prepareProduce(this.context, chosen);
+      batches = request.writes;
+      this.listener.onSending(batches.reduce((sum, { builder }) => sum + builder.count, 0));
+      const results = await produce(
+        comparing(this.context, () => this.assertUnwritten(request)),
+        request,
+      );
+      const before = this.sent;
+      for (const [at, batch] of batches.entries()) await this.takeResult(batch, results[at] as Produced);
+      if (this.sent > before) this.listener.onSent(this.sent - before);
     } catch (error) {
+      if (error instanceof Regrouped) return;
       if (!isFailure(error)) throw error;
-      const where = [lane.destination.topic.name, lane.partition, this.router.nameRecord(first)];
-      if (error instanceof UncertainFailure) {
-        lane.passed += count;
-        this.unconfirmed = { lane, count };
-        lane.destination.watch?.forgetPosition(lane.partition);
-        this.failure = error.about(
-          plural(
-            count,
-            "It is not known whether {3} was written to {1}, partition {2}.",
-            "It is not known whether {0} records were written to {1}, partition {2}. The first is {3}.",
-            ...where,
-          ),
-        );
-      } else if (error.code === "tooLarge" && count > 1) {
-        this.maxBytes = size >> 1;
-        this.needsSmallerBatches = true;
-      } else {
-        // Replaces "Nothing was written", which is only true of the last batch.
-        const what = text("Sending to {0}, partition {1} stopped before {2}.", ...where);
-        this.failure = new Failure({ code: error.code, what, why: error.why, fix: error.fix, cause: error });
-      }
+      if (error instanceof UncertainFailure) for (const batch of batches) this.noteUnconfirmed(batch, error);
+      else this.noteRefusal(batches[0], error);
     }
   }
 
-  /** Writes all records of a batch or none, and returns the first offset. Throws an `UncertainFailure` if in doubt. */
-  private async write(lane: Lane, batch: Buffer, keys: readonly Buffer[], isCompressed = false): Promise<bigint> {
-    const {
-      destination: { topic, watch },
-      partition,
-    } = lane;
-    const context = comparing(this.context, async () => watch?.assertUnwritten(this.context, partition, keys));
-    const produced = await produce(context, { topic, partition, byKey: true }, batch);
-    if (!produced.error) return produced.offset;
-    if (mayBeWritten(produced)) throw uncertainResponse(produced.error, produced.message);
-    const failure = refusal(produced.error, nothingWritten(topic.name, partition), produced.message);
+  /** A partition that another client has written to is compared alone, so that reading it delays no other write. */
+  private async assertUnwritten({ leader, writes }: ProduceRequest<QueuedBatch>): Promise<void> {
+    const [{ lane, keys }, other] = writes;
+    if (!other) return lane.destination.watch?.assertUnwritten(this.context, lane.partition, keys);
+    const watched = writes.filter((batch) => batch.lane.destination.watch);
+    if (!watched.length) return;
+    const wanted = watched.map(({ topic, partition }) => ({
+      name: topic.name,
+      partitions: [{ index: partition, leader }],
+    }));
+    const { found } = await this.context.look((cluster) => listOffsets(cluster, wanted, LATEST, 0));
+    for (const batch of watched) {
+      const end = found.get(batch.topic.name)?.get(batch.partition)?.offset;
+      batch.isAlone = end === undefined || !batch.lane.destination.watch?.isQuiet(batch.partition, end, batch.keys);
+    }
+    if (watched.some(({ isAlone }) => isAlone)) throw new Regrouped();
+  }
+
+  /** Kafka writes all records of a batch or none. */
+  private async takeResult(batch: QueuedBatch, produced: Produced): Promise<void> {
+    const { error, offset, message } = produced;
+    if (!error) return this.noteWritten(batch, offset);
+    if (mayBeWritten(produced)) return this.noteUnconfirmed(batch, uncertainResponse(error, message));
+    const failure = refusal(error, nothingWritten(batch.topic.name, batch.partition), message);
+    if (failure.code !== "tooLarge" || batch.isCompressed) return this.noteRefusal(batch, failure);
     // max.message.bytes limits the batch as it is compressed.
-    if (failure.code === "tooLarge" && !isCompressed) return this.write(lane, await compressBatch(batch), keys, true);
-    throw failure;
+    batch.bytes = await compressBatch(batch.bytes);
+    batch.isCompressed = true;
+  }
+
+  private noteWritten(batch: QueuedBatch, firstOffset: bigint): void {
+    const { lane, memory, sources } = batch;
+    const { count } = batch.builder;
+    this.queue.remove(batch);
+    lane.destination.watch?.noteOwn(lane.partition, firstOffset, count);
+    this.lastOffsets.set(lane, firstOffset + BigInt(count - 1));
+    lane.passed += count;
+    if (memory) this.spareMemory.push(memory);
+    this.sent += count;
+    this.router.options.sendAgain?.history?.add(sources, lane.destination.topic.name);
+  }
+
+  private noteUnconfirmed(batch: QueuedBatch, error: UncertainFailure): void {
+    const { lane } = batch;
+    const { count } = batch.builder;
+    lane.passed += count;
+    lane.destination.watch?.forgetPosition(lane.partition);
+    const what = plural(
+      count,
+      "It is not known whether {3} was written to {1}, partition {2}.",
+      "It is not known whether {0} records were written to {1}, partition {2}. The first is {3}.",
+      ...this.locate(batch),
+    );
+    // They come before a refusal, since the editor shows the first failure.
+    this.failures.splice(this.unconfirmed.size, 0, error.about(what));
+    this.unconfirmed.set(lane, count);
+  }
+
+  private noteRefusal(batch: QueuedBatch, error: Failure): void {
+    const { count, size } = batch.builder;
+    if (error.code === "tooLarge" && count > 1) {
+      this.maxBytes = Math.min(this.maxBytes, size >> 1);
+      this.needsSmallerBatches = true;
+    } else if (this.failures.length === this.unconfirmed.size) {
+      // Replaces "Nothing was written", which is only true of this batch.
+      const what = text("Sending to {0}, partition {1} stopped before {2}.", ...this.locate(batch));
+      this.failures.push(new Failure({ code: error.code, what, why: error.why, fix: error.fix, cause: error }));
+    }
+  }
+
+  private locate({ topic, partition, first }: QueuedBatch) {
+    return [topic.name, partition, this.router.nameRecord(first)];
   }
 }

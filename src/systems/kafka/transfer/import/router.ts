@@ -9,8 +9,6 @@ import { foreignResumePoint } from "../../../kit/transfer/resume";
 import { needPartition, type Topic } from "../../client/metadata";
 import type { KafkaEditContext } from "../../edits/context";
 import { inferKeyRule, type KeyRule, placeKey } from "../../edits/produce/key-placement";
-import { KeyWatch } from "../../edits/produce/key-watch";
-import { type SampledRecord, sampleTopic } from "../../edits/produce/topic-sample";
 import { writableTopic } from "../../edits/produce/write-record";
 import { topicNameProblem } from "../../edits/typed";
 import { requireTarget } from "../../target";
@@ -19,16 +17,12 @@ import type { FileRecord, Note, SchemaNote } from "../lines";
 import { readOrigin, removeFailureHeaders } from "./dead-letters";
 import { parseResumePoint, type TopicProgress } from "./resume-point";
 import { SchemaMap } from "./schema-map";
-import { isExpired, readLimits, type TopicLimits } from "./topic-limits";
+import { isExpired, type TopicLimits } from "./topic-limits";
+import { findWritable, surveyTopics, type TopicSurvey } from "./topic-survey";
 
 /** A topic that records are written to, as planning has found it. */
-export interface Destination {
-  readonly topic: Topic;
-  readonly limits: TopicLimits;
-  readonly sample: readonly SampledRecord[] | undefined;
+export interface Destination extends TopicSurvey {
   readonly keyRule: KeyRule;
-  /** Present if the topic is compacted, and the user may read it. */
-  readonly watch: KeyWatch | undefined;
   readonly lanes: readonly Lane[];
   /** by the topic that records come from */
   readonly schemas: Map<string | undefined, SchemaMap>;
@@ -64,6 +58,8 @@ export class Router {
   private readonly resumed: readonly TopicProgress[] | undefined;
   private readonly partitionCounts = new Map<string | undefined, number>();
   private readonly schemaNotes = new Map<string, SchemaNote>();
+  /** The topics that were read before their first record. */
+  private readonly surveys = new Map<string, TopicSurvey | undefined>();
   private turn = 0;
 
   constructor(
@@ -84,11 +80,11 @@ export class Router {
     return [...this.destinations.values()].flatMap(({ lanes }) => lanes);
   }
 
-  /** @param missing records that count as passed, but were not written */
-  listProgress(missing?: { readonly lane: Lane; readonly count: number }): readonly TopicProgress[] {
+  /** @param missing the numbers of records that count as passed, but were not written */
+  listProgress(missing?: ReadonlyMap<Lane, number>): readonly TopicProgress[] {
     return [...this.destinations.values()].map(({ keyRule, lanes }) => ({
       keyRule,
-      passed: lanes.map((lane) => lane.passed - (lane === missing?.lane ? missing.count : 0)),
+      passed: lanes.map((lane) => lane.passed - (missing?.get(lane) ?? 0)),
     }));
   }
 
@@ -113,36 +109,48 @@ export class Router {
     else if ("schemaId" in note) this.schemaNotes.set(`${note.topic} ${note.part} ${note.schemaId}`, note);
   }
 
+  /** Reads topics together that will be opened soon. */
+  async lookAhead(context: KafkaEditContext, names: Iterable<string>): Promise<void> {
+    const unknown = [...new Set(names)].filter((name) => !this.destinations.has(name) && !this.surveys.has(name));
+    if (unknown.length < 2) return;
+    for (const name of unknown) this.surveys.set(name, undefined);
+    for (const survey of await surveyTopics(context, await findWritable(context, unknown)))
+      this.surveys.set(survey.topic.name, survey);
+  }
+
   async open(context: KafkaEditContext, name: string): Promise<Destination> {
     assertUsable(name, topicNameProblem(name));
-    const topic = await writableTopic(context, name).catch((error: unknown) => {
-      if (!isFailure(error) || error.code !== "notFound") throw error;
-      throw new Failure({
-        code: "notFound",
-        what: error.what,
-        fix: text("Check the name, or create the topic first."),
-      });
-    });
+    const known = this.surveys.get(name);
+    const topic = known?.topic ?? (await writableTopic(context, name).catch(suggestCreating));
     const { length } = topic.partitions;
     if (this.target.partition !== undefined) needPartition(topic, this.target.partition);
     const resumed = this.resumed?.[this.destinations.size];
     if (this.resumed && resumed?.passed.length !== length) throw foreignResumePoint();
-    const [limits, sample] = await Promise.all([readLimits(context, name), sampleTopic(context, topic)]);
+    const survey = known ?? ((await surveyTopics(context, [topic]))[0] as TopicSurvey);
     const lanes: Lane[] = [];
-    const keyRule = resumed?.keyRule ?? inferKeyRule(length, sample);
-    const watch = limits.isCompacted && sample ? await KeyWatch.start(context, topic) : undefined;
-    const destination = { topic, limits, sample, keyRule, watch, lanes, schemas: new Map() };
+    const keyRule = resumed?.keyRule ?? inferKeyRule(length, survey.sample);
+    const destination = { ...survey, keyRule, lanes, schemas: new Map() };
     for (let partition = 0; partition < length; partition++)
       lanes.push({ destination, partition, total: 0, seen: 0, passed: resumed?.passed[partition] ?? 0 });
     this.destinations.set(name, destination);
     return destination;
   }
 
-  /** Reads what `route` needs for a record in the first pass. Undefined if that is known. */
-  prepare(context: KafkaEditContext, record: FileRecord): Promise<void> | undefined {
+  /**
+   * Reads what `route` needs for a record in the first pass. Undefined if that is known.
+   * @param page has the record. The topics of its other records are read along with a new one.
+   */
+  prepare(
+    context: KafkaEditContext,
+    record: FileRecord,
+    page: readonly (FileRecord | Note)[],
+  ): Promise<void> | undefined {
     const name = this.chooseTopic(record);
     const destination = this.destinations.get(name);
-    if (!destination) return this.open(context, name).then(() => this.prepare(context, record));
+    if (!destination)
+      return this.lookAhead(context, this.surveys.has(name) ? [] : this.listTopics(page))
+        .then(() => this.open(context, name))
+        .then(() => this.prepare(context, record, page));
     const { topic } = record;
     if (this.isLocal && topic === name) return undefined;
     if (!destination.schemas.has(topic))
@@ -199,11 +207,19 @@ export class Router {
     return invalid(text("{0} cannot be sent, so nothing was written.", this.nameRecord(record)), why);
   }
 
-  private chooseTopic(record: FileRecord): string {
+  private listTopics(page: readonly (FileRecord | Note)[]): readonly string[] {
+    return page.flatMap((entry) => ("line" in entry && this.findTopic(entry)) || []);
+  }
+
+  private findTopic(record: FileRecord): string | undefined {
     const isReturned = this.options.sendAgain?.returnsAs !== undefined;
-    const topic = isReturned ? readOrigin(record).topic : (this.target.topic ?? record.topic);
+    return isReturned ? readOrigin(record).topic : (this.target.topic ?? record.topic);
+  }
+
+  private chooseTopic(record: FileRecord): string {
+    const topic = this.findTopic(record);
     if (topic) return topic;
-    if (!isReturned) throw this.refuse(record, needsTopic().what);
+    if (this.options.sendAgain?.returnsAs === undefined) throw this.refuse(record, needsTopic().what);
     throw new Failure({
       code: "invalid",
       what: text("No header of {0} identifies its original topic.", this.nameRecord(record)),
@@ -220,6 +236,11 @@ export class Router {
       ? partition
       : undefined;
   }
+}
+
+function suggestCreating(error: unknown): never {
+  if (!isFailure(error) || error.code !== "notFound") throw error;
+  throw new Failure({ code: "notFound", what: error.what, fix: text("Check the name, or create the topic first.") });
 }
 
 export const toSourceRecord = ({ topic, partition, offset, timestamp }: FileRecord): SourceRecord | undefined =>

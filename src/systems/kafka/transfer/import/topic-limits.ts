@@ -1,9 +1,10 @@
 import { text } from "../../../../core/text";
 import { DAY_MS } from "../../../../core/time-units";
-import { fetchTopicConfig } from "../../client/configs";
+import { type ConfigEntry, fetchTopicConfigs } from "../../client/configs";
+import type { Topic } from "../../client/metadata";
 import type { KafkaEditContext } from "../../edits/context";
 import { outdatedPlan } from "../../edits/planned-topic";
-import { optionalRead } from "../../edits/produce/topic-sample";
+import { readTogether } from "../../edits/produce/topic-sample";
 
 /** The settings by which a topic refuses, changes or deletes records. A limit that is off or unknown is infinite. */
 export interface TopicLimits {
@@ -19,10 +20,34 @@ export interface TopicLimits {
   readonly maxAheadMs: number;
 }
 
-export async function readLimits(context: KafkaEditContext, topic: string): Promise<TopicLimits> {
-  const config = await optionalRead(context, topic, (cluster) => fetchTopicConfig(cluster, topic));
-  const read = (wanted: string) => config?.find(({ name }) => name === wanted)?.value;
-  const readLimit = (name: string, applies = true) => {
+const SETTINGS = [
+  "cleanup.policy",
+  "compression.type",
+  "max.message.bytes",
+  "message.timestamp.after.max.ms",
+  "message.timestamp.before.max.ms",
+  "message.timestamp.difference.max.ms",
+  "message.timestamp.type",
+  "retention.bytes",
+  "retention.ms",
+] as const;
+type Setting = (typeof SETTINGS)[number];
+
+/** The limits of each topic. */
+export async function readLimits(context: KafkaEditContext, topics: readonly Topic[]): Promise<readonly TopicLimits[]> {
+  const configs = await readTogether(context, topics, (cluster, some) =>
+    fetchTopicConfigs(
+      cluster,
+      some.map(({ name }) => name),
+      SETTINGS,
+    ),
+  );
+  return topics.map(({ name }, at) => toLimits(configs[at]?.get(name)));
+}
+
+function toLimits(config: readonly ConfigEntry[] | undefined): TopicLimits {
+  const read = (wanted: Setting) => config?.find(({ name }) => name === wanted)?.value;
+  const readLimit = (name: Setting, applies = true) => {
     const limit = Number(read(name) ?? -1);
     return applies && limit >= 0 ? limit : Number.POSITIVE_INFINITY;
   };
@@ -41,16 +66,28 @@ export async function readLimits(context: KafkaEditContext, topic: string): Prom
   };
 }
 
-/** Rejects if the topic now deletes records sooner than the plan has assumed. */
-export async function assertSameRetention(context: KafkaEditContext, topic: string, planned: TopicLimits) {
-  if (planned.isCompacted === undefined) return;
-  const { isCompacted, retentionMs, retentionBytes } = await readLimits(context, topic);
-  if (
-    (isCompacted && !planned.isCompacted) ||
-    retentionMs < planned.retentionMs ||
-    retentionBytes < planned.retentionBytes
-  )
-    throw outdatedPlan(text("Nothing was changed."), text("The retention of {0} has changed in the meantime.", topic));
+/** Rejects if a topic now deletes records sooner than the plan has assumed. */
+export async function assertSameRetention(
+  context: KafkaEditContext,
+  planned: readonly { readonly topic: Topic; readonly limits: TopicLimits }[],
+): Promise<void> {
+  const known = planned.filter(({ limits }) => limits.isCompacted !== undefined);
+  const current = await readLimits(
+    context,
+    known.map(({ topic }) => topic),
+  );
+  for (const [at, { topic, limits }] of known.entries()) {
+    const { isCompacted, retentionMs, retentionBytes } = current[at] as TopicLimits;
+    if (
+      (isCompacted && !limits.isCompacted) ||
+      retentionMs < limits.retentionMs ||
+      retentionBytes < limits.retentionBytes
+    )
+      throw outdatedPlan(
+        text("Nothing was changed."),
+        text("The retention of {0} has changed in the meantime.", topic.name),
+      );
+  }
 }
 
 /** Kafka's default, which is assumed for a topic whose settings cannot be read. */

@@ -107,9 +107,9 @@ describe("Kafka's messages", () => {
 
   it("chooses the highest version that both sides know", () => {
     const fetch = api("Fetch");
-    assert.equal(commonVersion(fetch, { minVersion: 4, maxVersion: 17 }), 12);
+    assert.equal(commonVersion(fetch, { minVersion: 4, maxVersion: 17 }), 13);
     assert.equal(commonVersion(fetch, { minVersion: 0, maxVersion: 11 }), 11);
-    assert.equal(commonVersion(fetch, { minVersion: 13, maxVersion: 17 }), undefined);
+    assert.equal(commonVersion(fetch, { minVersion: 14, maxVersion: 17 }), undefined);
     assert.equal(commonVersion(fetch, { minVersion: 0, maxVersion: 3 }), undefined);
     assert.equal(commonVersion(fetch, undefined), undefined);
     assert.equal(commonVersion(api("OffsetFetch"), { minVersion: 0, maxVersion: 7 }, 8), undefined);

@@ -188,6 +188,15 @@ describe("the check of a records file", () => {
         ({ message }: Error) => message.startsWith("Line 3 ") && message.includes(reason),
       ));
 
+  it("states the size of many records, and refuses too many bytes without generating them", async () => {
+    const value = `${"x".repeat(100_000)}{{$uuid}}`;
+    assert.match((await read(toFile({ value, repeat: 110 }))).notes, /about 10(\.5)? MB together/);
+    await assert.rejects(
+      read(toFile({ value, repeat: 500_000 })),
+      /Line 2 .*about 4[67](\.6)? GB.* at most 4(\.0)? GB/,
+    );
+  });
+
   it("warns once for all repetitions, and still of later entries", async () => {
     const rounded = { value: "0.123456789{{$counter}}", repeat: 60, format: { value: "float" } };
     const { notes } = await read(toFile(rounded, { ...rounded, value: "0.987654321{{$counter}}" }));
