@@ -129,5 +129,5 @@ function groupVariables(system: SystemId, name: string, variables: Properties, i
     !ADDRESS.test(other) &&
     !OTHER_SERVICE.test(other) &&
     !detectSystem(other, variables.get(other) ?? "");
-  return { name, prefix, variables, options: namesSystem ? [...variables.keys()].filter(isOption) : [] };
+  return { name, prefix, variables, listOptions: () => (namesSystem ? [...variables.keys()].filter(isOption) : []) };
 }

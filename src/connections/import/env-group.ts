@@ -13,7 +13,7 @@ export interface Group {
   /** all variables of the file */
   readonly variables: Properties;
   /** the names that evidently configure this connection, and are reported if they are not honored */
-  readonly options: readonly string[];
+  listOptions(): readonly string[];
 }
 
 const USER = [
@@ -74,7 +74,7 @@ class GroupReader {
   }
 
   get unused(): readonly string[] {
-    return this.group.options.filter((name) => !this.used.has(name));
+    return this.group.listOptions().filter((name) => !this.used.has(name));
   }
 
   private get value(): string {

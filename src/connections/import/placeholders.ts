@@ -5,7 +5,7 @@ import { reference } from "./references";
 
 const MAX_STEPS = 200;
 const MAX_LENGTH = 64 * 1024;
-/** @limit Settings | What the placeholders of an imported file add to its values, together | {count} characters */
+/** @limit Views | What placeholders add to a file from which connections are imported | {count} characters */
 const MAX_GROWTH = 4_000_000;
 
 type Resolve = (body: string, expandNested: (input: string) => string) => string;
