@@ -21,7 +21,9 @@ const NAMES = [...ALLOWED].filter((name) => name !== "ApiVersions");
 /** An answer of the right form, and of any content: no error half the time, so that what follows is looked at. */
 const answerOf = (name: ApiName): fc.Arbitrary<Struct> => {
   const { response, highest, flexible } = api(name);
-  const any = anyOf(response, { version: highest, flexible: highest >= flexible });
+  // Browsing fetches topics by their names.
+  const version = name === "Fetch" ? 12 : highest;
+  const any = anyOf(response, { version, flexible: version >= flexible });
   return fc.tuple(any, fc.boolean()).map(([value, good]) => {
     assert.ok(isStruct(value));
     return good ? (withoutErrors(value) as Struct) : value;

@@ -7,7 +7,7 @@ import { abbreviateNames, MAX_NAMES } from "../../../core/wording/abbreviate-nam
 import { portion, quantity } from "../../../core/wording/quantity";
 import { type CheckedDraft, type DraftOutcome, endsAll, invalid, reviewNames, Tally } from "../../kit/edits";
 import { addressIn } from "../call-context";
-import { findTopic, isInternal, needTopic, type Topic } from "../client/metadata";
+import { fetchUnsortedMetadata, findTopic, isInternal, requireTopic, type Topic } from "../client/metadata";
 import { type Extents, fetchExtents, LATEST, listOffsets, maxRecordCount } from "../client/offsets";
 import { type Fields, MalformedError } from "../client/protocol/schema";
 import {
@@ -33,7 +33,8 @@ export const topicDeletion: KafkaEditKind = {
 
   async draft(context, addresses) {
     const names = [...new Set(requireTargets(addresses, "topic").map(({ topic }) => topic))];
-    const topics = await Promise.all(names.map((name) => context.look((cluster) => needTopic(cluster, name))));
+    const metadata = await context.look((cluster) => fetchUnsortedMetadata(cluster, names));
+    const topics = names.map((name) => requireTopic(metadata, name));
     for (const topic of topics)
       if (isInternal(topic)) throw invalid(text("{0} is an internal topic and cannot be deleted here.", topic.name));
     const [extents, commits] = await Promise.all([

@@ -51,7 +51,7 @@ describe("Kafka edits with a connection that is cut at each step", () => {
 
   for (const staysDown of [true, false])
     it(`an import reports what was written, and repeats nothing (${staysDown ? "outage" : "reconnect"})`, async () => {
-      // Three requests, with two records each.
+      // Batches of two records. The first request has one for each partition, and the second has the third.
       const topic = await newTopic(`import-${staysDown}`, 2, { "max.message.bytes": "1000" });
       const values = [..."abcdef"].map((letter) => letter.repeat(350));
       const lost: string[][] = [];
@@ -71,13 +71,14 @@ describe("Kafka edits with a connection that is cut at each step", () => {
         const sent = Number(/Sent (\d+) /.exec(report)?.[1] ?? 0);
         const unsent = Number(/Did not send (\d+)/.exec(report)?.[1] ?? 0);
         assert.equal(isUnconfirmed(outcome), sent + unsent < 6, report);
-        lost.push(values.slice(sent, 6 - unsent));
+        const doubtful = [..."abef", ..."cd"].slice(sent, 6 - unsent);
+        lost.push(doubtful.map((letter) => letter.repeat(350)));
         if (!proxy.isCut) return;
         proxy.restore();
         const positions = report.match(/(?<=--resume-at )\S+/g) ?? [];
         if (isUnconfirmed(outcome)) {
           unconfirmed++;
-          assert.match(report, new RegExp(`The first is line ${sent + 2}\\.`));
+          assert.deepEqual(report.match(/(?<=The first is line )\d+/g), sent ? ["4"] : ["2", "6"]);
           const again = await editor.planImport(file, topic, { resumeAt: positions.at(-1) });
           assert.match(planned(again), new RegExp(`^Import ${6 - sent} records`));
         }
