@@ -123,6 +123,7 @@ async function describe(
     hasEngine: isNamed,
     load: readNothing,
     peek: readNothing,
+    listFolder: async () => [],
     section: readNothing,
   };
   const surroundings = { folder: "", hostPorts: new Set<string>(), interpolate: keepText, containerName };

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { servers } from "../../../../dev/servers/shared";
+import type { Address } from "../../../../src/core/address";
 import { MarkBudget } from "../../../../src/features/changes/copy";
 import { takeLogMark } from "../../../../src/features/changes/marks/log-mark";
 import { told } from "../../../support/editor";
@@ -75,7 +76,7 @@ describe("transfers of many partitions and topics", () => {
     const records = topics.map((topic) => ({ topic, value: topic }));
     const file = JSON.stringify({ records });
     await apply(await withFewRequests(() => editor.planImport(file, at(), { name: "all.kafka.json" })));
-    const places = topics.map((topic) => at("topics", topic));
+    const places = topics.map((topic) => at("topics", topic)) as [Address, ...Address[]];
     const content = await withFewRequests(() => editor.export({ places }));
     const plan = await withFewRequests(() => editor.planImport(content, at()));
     assert.deepEqual(told(await withFewRequests(() => apply(plan))), ["Sent 30 records."]);
