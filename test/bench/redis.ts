@@ -19,6 +19,7 @@ const REDIS = { name: "redis-server", version: "8.8" };
 /**
  * The index of a database with many keys `app:{u}:n:field`, against a bare socket and `redis-cli --scan`. Each client
  * is a new process. The two in Node measure their own time, without their start; `processMs` includes it.
+ * `analysis` compares the key analysis with `redis-cli --memkeys`, both from their start.
  */
 export async function run(options: BenchOptions): Promise<object> {
   const { smoke } = options;
@@ -39,6 +40,18 @@ export async function run(options: BenchOptions): Promise<object> {
         const link = new Link(COUNTING_LINK);
         const distant = await prepareIndex({ ...server, port: await link.relay(server.port) }, keys);
         return alternate({ ours: distant, near: ours }, planRounds(smoke, 3, 0)).finally(() => link.close());
+      },
+      async analysis() {
+        const args = [await bundle("test/bench/redis/analyze-keys.ts", server.dir), server.url];
+        const analysis: Side = async () => {
+          const { sample, output } = await measureProcess({ command: process.execPath, args });
+          const { keys: measured, peakMb } = JSON.parse(output);
+          assert.equal(measured, keys);
+          return { ...sample, peakMb };
+        };
+        const memkeys = { command: "redis-cli", args: ["-p", `${server.port}`, "--memkeys"] };
+        const redisCli: Side = async () => (await measureProcess(memkeys)).sample;
+        return alternate({ ours: analysis, redisCli }, planRounds(smoke, 3, 0));
       },
       // Apart from the others, because the third client slows them down.
       async ping() {

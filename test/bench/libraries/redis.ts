@@ -63,7 +63,10 @@ async function openOurs(port: number): Promise<Reader> {
       assert.ok(page instanceof PackedScan);
       totals.keys += page.names.length;
       for (const command of page.names.length ? commands : []) {
-        const responses = await client.sendForKeys(new KeyPipeline(command, page.names), signal);
+        const responses = await client.sendForKeys(
+          new KeyPipeline(new Array(page.names.length).fill(command), page.names),
+          signal,
+        );
         assert.ok(responses);
         if (command[0] !== "GETRANGE") continue;
         for (let index = 0; index < responses.length; index++) totals.valueBytes += responses.size(index);

@@ -9,7 +9,7 @@ import { allowLooking, type Command, fullName, type Permit } from "../allowed";
 import { portFix, toFailure } from "./failures";
 import { connectorFor, GuardedRedis, RequestLog } from "./guarded";
 import { type HangUps, Suspects } from "./hang-ups";
-import type { KeyPipeline } from "./key-pipeline";
+import { type KeyPipeline, listDistinct } from "./key-pipeline";
 import { ErrorResponse, type MixedPipeline } from "./mixed-pipeline";
 import { recordOwnError } from "./own-errors";
 import { CLIENT_NAME, GREETING } from "./own-name";
@@ -207,9 +207,8 @@ export class Client {
 
   /** Undefined if other commands are under way, whose replies the library has to read: use `batch` then. */
   async sendForKeys(pipeline: KeyPipeline, signal: AbortSignal) {
-    (this.options.permit ?? allowLooking)([pipeline.command]);
-    const commands = new Array<Command>(pipeline.keys.length).fill(pipeline.command);
-    const isRead = await this.sendEncoded(pipeline, commands, (chunk) => pipeline.push(chunk), signal);
+    (this.options.permit ?? allowLooking)(listDistinct(pipeline.commands));
+    const isRead = await this.sendEncoded(pipeline, (chunk) => pipeline.push(chunk), signal);
     return isRead ? pipeline.replies : undefined;
   }
 
@@ -220,7 +219,7 @@ export class Client {
       this.startReply();
       return pipeline.push(chunk);
     };
-    return (await this.sendEncoded(pipeline, pipeline.commands, read, signal)) ? pipeline.responses : undefined;
+    return (await this.sendEncoded(pipeline, read, signal)) ? pipeline.responses : undefined;
   }
 
   /**
@@ -256,10 +255,10 @@ export class Client {
   /** The caller has checked that the commands are allowed. */
   private sendEncoded(
     pipeline: KeyPipeline | MixedPipeline,
-    commands: readonly Command[],
     read: (chunk: Buffer) => unknown,
     signal: AbortSignal,
   ): Promise<boolean> {
+    const { commands } = pipeline;
     return this.inTime(signal, async () => {
       if (this.underWay || this.ended || this.options.onMessage) return false;
       const send = async () => {
@@ -271,7 +270,7 @@ export class Client {
       this.alone = sending.catch(() => {});
       await sending;
       if (pipeline.error && "errors" in pipeline)
-        for (const message of pipeline.errors.values()) this.recordError(pipeline.command, message);
+        for (const [index, message] of pipeline.errors) this.recordError(commands[index], message);
       else if (pipeline.error && "responses" in pipeline) this.recordErrors(commands, pipeline.responses);
       // A pipeline cannot be sent twice, so the new login is left to `batch`.
       return !(pipeline.error && asksForLogin(pipeline.error));

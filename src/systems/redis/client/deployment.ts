@@ -58,7 +58,7 @@ export class ServerNode {
     return requireReply((await this.batch(db, [command], signal))[0]);
   }
 
-  /** @param servers number of servers that are scanned; see `callAmong` */
+  /** @param servers number of servers that are scanned; see `among` */
   scan(servers: number, db: number, command: Command, signal: AbortSignal): Promise<Scanned> {
     const explain = (error: unknown): never => {
       throw isFailure(error) && isRefusal(error) ? cannotList(text("Redis at {0}", this.hostPort), error) : error;
@@ -67,28 +67,30 @@ export class ServerNode {
       this.noting(inner, () =>
         this.using(db, inner, (client) => this.scanTimer.scan(client, command, inner).catch(explain)),
       );
-    return servers < 2 ? scan(signal) : this.briefly(signal, scan);
+    return this.among(servers, signal, scan);
   }
 
-  /**
-   * Like `call`, but with a share of the timeout, since the data of the other servers can be shown without this one.
-   */
+  /** Gives one of several servers a share of the timeout, since the data of the others can be shown without it. */
+  among<T>(servers: number, signal: AbortSignal, ask: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    return servers < 2 ? ask(signal) : this.briefly(signal, ask);
+  }
+
+  /** Like `call`; see `among` for `servers`. */
   callAmong(servers: number, db: number, command: Command, signal: AbortSignal): Promise<Reply> {
-    if (servers < 2) return this.call(db, command, signal);
-    return this.briefly(signal, (inner) => this.call(db, command, inner));
+    return this.among(servers, signal, (inner) => this.call(db, command, inner));
   }
 
   sendForKeys(db: number, pipeline: KeyPipeline, signal: AbortSignal) {
     return this.noting(signal, () => this.using(db, signal, (client) => client.sendForKeys(pipeline, signal)));
   }
 
-  /** See `Client.sendMixed`, and `callAmong` for `servers`. */
+  /** See `Client.sendMixed`, and `among` for `servers`. */
   sendMixed(servers: number, db: number, commands: readonly TextCommand[], budget: ByteBudget, signal: AbortSignal) {
     const send = (inner: AbortSignal) =>
       this.noting(inner, () =>
         this.using(db, inner, (client) => client.sendMixed(new MixedPipeline(commands, budget), inner)),
       );
-    return servers < 2 ? send(signal) : this.briefly(signal, send);
+    return this.among(servers, signal, send);
   }
 
   /** Like `sendMixed`, but never repeats the commands. The pipeline keeps the responses that arrive before a failure. */

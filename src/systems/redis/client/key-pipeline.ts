@@ -28,43 +28,37 @@ export class KeyPipeline {
   private missing = 0;
 
   /**
-   * @param command without the key, which follows its name
+   * @param commands One for each key, without the key, which follows its name. Equal ones should be the same object.
    * @param fields one for each key, which it follows
    */
   constructor(
-    readonly command: Command,
+    readonly commands: readonly Command[],
     readonly keys: ByteList,
     private readonly fields?: ByteList,
   ) {}
 
   request(): Buffer {
-    const { keys, fields } = this;
-    const parts = aboutKey(KEY, this.command);
-    const [before, after] = [parts.slice(0, parts.indexOf(KEY)), parts.slice(parts.indexOf(KEY) + 1)];
-    const head = Buffer.from(
-      `*${parts.length + (fields ? 1 : 0)}\r\n${before.map(encodeAsLatin1).join("")}$`,
-      "latin1",
-    );
-    const tail = Buffer.from(`\r\n${after.map(encodeAsLatin1).join("")}`, "latin1");
-    // One copy between two keys instead of two. The last head is cut off.
-    const between = Buffer.concat([tail, head]);
-    let size = head.length + keys.length * (MAX_DIGITS + 2 + between.length);
+    const { commands, keys, fields } = this;
+    const frames = new Map(listDistinct(commands).map((command) => [command, encodeFrame(command, fields ? 1 : 0)]));
+    const frameBytes = Math.max(0, ...[...frames.values()].map(({ head, tail }) => head.length + tail.length));
+    let size = keys.length * (MAX_DIGITS + 2 + frameBytes);
     for (let index = 0; index < keys.length; index++)
       size += keys.size(index) + (fields ? fields.size(index) + MAX_DIGITS + 5 : 0);
     const request = Buffer.allocUnsafe(size);
-    let at = head.copy(request);
+    let at = 0;
     for (let index = 0; index < keys.length; index++) {
-      at = writeItem(keys, index, request, at);
+      const { head, tail } = frames.get(commands[index] as Command) as Frame;
+      request.set(head, at);
+      at = writeItem(keys, index, request, at + head.length);
       if (fields) {
         request[at++] = RETURN;
         request[at++] = LINE_END;
         request[at++] = DOLLAR;
         at = writeItem(fields, index, request, at);
       }
-      request.set(between, at);
-      at += between.length;
+      at = copyBytes(tail, 0, tail.length, request, at);
     }
-    return request.subarray(0, at - head.length);
+    return request.subarray(0, at);
   }
 
   /**
@@ -125,6 +119,29 @@ export class KeyPipeline {
     replies.push(isBulk ? lineEnd + 2 : type === PLUS || type === COLON ? at + 1 : lineEnd, end);
     return true;
   }
+}
+
+/** The different objects among the commands of a pipeline, in the order of their first use. */
+export function listDistinct(commands: readonly Command[]): readonly Command[] {
+  const distinct: Command[] = [];
+  for (const command of commands) if (command !== distinct[0] && !distinct.includes(command)) distinct.push(command);
+  return distinct;
+}
+
+/** The bytes of a command before the length of its key, and after the key and its fields. */
+interface Frame {
+  readonly head: Buffer;
+  readonly tail: Buffer;
+}
+
+function encodeFrame(command: Command, fields: number): Frame {
+  const parts = aboutKey(KEY, command);
+  const encoded = parts.map(encodeAsLatin1);
+  const key = parts.indexOf(KEY);
+  return {
+    head: Buffer.from(`*${parts.length + fields}\r\n${encoded.slice(0, key).join("")}$`, "latin1"),
+    tail: Buffer.from(`\r\n${encoded.slice(key + 1).join("")}`, "latin1"),
+  };
 }
 
 /** Writes the length and the bytes of an item, and returns where they end. */

@@ -33,7 +33,7 @@ export const MEMORY_SAMPLES = 100;
 export const MEASURE_MEMORY: Command = ["MEMORY", "USAGE", "SAMPLES", `${MEMORY_SAMPLES}`];
 
 /** None of these commands counts as a use of the key. */
-const QUESTIONS: Readonly<Record<KeyProperty, Command>> = {
+export const QUESTIONS: Readonly<Record<KeyProperty, Command>> = {
   type: ["TYPE"],
   ttl: ["PTTL"],
   memory: MEASURE_MEMORY,

@@ -182,7 +182,10 @@ export class StreamLag implements LagSource {
     if (!unused.length) return [];
     const locate = await this.opened.deployment.locate(signal);
     const confirmed = [...Map.groupBy(unused, ({ key }) => locate(key))].map(async ([node, own]) => {
-      const pipeline = new KeyPipeline(["XINFO", "GROUPS"], ByteList.of(own.map(({ key }) => key)));
+      const pipeline = new KeyPipeline(
+        new Array(own.length).fill(["XINFO", "GROUPS"]),
+        ByteList.of(own.map(({ key }) => key)),
+      );
       const replies = await node.sendForKeys(db, pipeline, signal).catch(orFailure(signal));
       return !replies || isFailure(replies) ? [] : own.filter((_, at) => replies.size(at) === EMPTY_ARRAY.length);
     });

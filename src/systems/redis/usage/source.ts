@@ -5,17 +5,18 @@ import type { UsageEntry, UsageSource, UsageStep } from "../../../core/contract/
 import { coverageOf, gap } from "../../../core/coverage";
 import { Failure, isFailure, orFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
+import type { ByteList } from "../../kit/names/byte-list";
 import { SLOTS_MOVED } from "../../kit/names/keyspace";
 import type { Opened, Routed } from "../client/connect";
 import { refusalText } from "../client/refusals";
 import { countKeys, readDatabases } from "../keys/databases";
 import { KeyWalk, planWalk, toPrefixPattern, type WalkPosition } from "../keys/key-walk";
 import { USUAL_COUNT } from "../keys/scan-count";
-import { KeySummaries } from "../keys/summaries";
 import { type RedisTarget, requireTarget } from "../keys/target";
 import { FROM_REPLICAS } from "../replicas/origin";
-import type { Reads } from "../replicas/reads";
-import { measureKeys } from "./measure";
+import type { Reads, Route } from "../replicas/reads";
+import { BulkReader } from "../values/bulk-reader";
+import { type Measure, type MeasuredKeys, measureKeys } from "./measure";
 
 /** milliseconds per step */
 const STEP = 500;
@@ -24,11 +25,14 @@ interface Position {
   readonly walk: WalkPosition;
   /** The replica that the walk's cursor belongs to. */
   readonly pin?: string;
+  /** The measures that the server has refused during this analysis. */
+  readonly refused?: readonly Measure[];
 }
 
 /** Measures keys by commands that do not count as a use of them. */
 export class RedisUsage implements UsageSource {
-  private readonly summaries = new KeySummaries();
+  /** See `BulkReader`. */
+  private readonly accepted = new Set<string>();
 
   constructor(
     private readonly opened: Opened,
@@ -47,6 +51,7 @@ export class RedisUsage implements UsageSource {
     const gaps = cursor === undefined && target.kind === "root" ? [await otherDatabases(counts, signal)] : [];
     let route = this.reads.route("analysis", position.pin);
     let origin: ReadSource | undefined;
+    const refused = new Set(position.refused);
     const end = performance.now() + STEP;
     const walk = new KeyWalk(deployment, position.walk, {
       maxNames: USUAL_COUNT,
@@ -59,14 +64,7 @@ export class RedisUsage implements UsageSource {
         if (nodes.length === 1) throw step;
         gaps.push(gap(text("Keys on {0} are missing. {1}", walk.hostPort, step.what)));
       } else {
-        const measured = await measureKeys(
-          this.opened,
-          route,
-          this.summaries,
-          db,
-          step.items.toArray().map(Buffer.from),
-          signal,
-        );
+        const measured = await this.measurePage(walk, route, step.items, refused, signal);
         entries.push(...measured.entries);
         gaps.push(...measured.gaps, step.tooLong && gap(step.tooLong.what));
       }
@@ -83,14 +81,37 @@ export class RedisUsage implements UsageSource {
       delimiter: this.delimiter().toString(),
       entries,
       coverage: { ...coverageOf(entries.length, ...gaps), of },
-      ...(!walk.isDone && { cursor: JSON.stringify({ walk: walk.position, pin: route.pin } satisfies Position) }),
+      ...(!walk.isDone && {
+        cursor: JSON.stringify({ walk: walk.position, pin: route.pin, refused: [...refused] } satisfies Position),
+      }),
       // The label of a step stands for the whole analysis.
       ...(origin && { origin: nodes.length > 1 ? FROM_REPLICAS : origin }),
     };
   }
 
+  /** In a cluster, a node that fails costs only the keys of this page. */
+  private async measurePage(
+    walk: KeyWalk,
+    route: Route,
+    keys: ByteList,
+    refused: Set<Measure>,
+    signal: AbortSignal,
+  ): Promise<MeasuredKeys> {
+    try {
+      const { db, node: primary, nodes } = await walk.findPart(signal);
+      const node = route.at(primary);
+      // A route to replicas divides the timeout itself, so that another replica can take over.
+      return await primary.among(node === primary ? nodes : 1, signal, (inner) =>
+        measureKeys(this.opened, route, new BulkReader(route, node, db, this.accepted, inner), keys, refused),
+      );
+    } catch (error) {
+      if (route.mode !== "cluster") throw error;
+      return { entries: [], gaps: [gap(orFailure(signal)(error).what, { count: keys.length, unit: "keys" })] };
+    }
+  }
+
   private async start(db: number, signal: AbortSignal): Promise<Position> {
-    this.summaries.forgetRefusals();
+    this.accepted.clear();
     return { walk: await planWalk(this.opened.deployment, [db], signal) };
   }
 }

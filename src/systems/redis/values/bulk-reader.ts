@@ -6,7 +6,7 @@ import { ByteList } from "../../kit/names/byte-list";
 import { aboutKey, type Command, fullName } from "../allowed";
 import type { Outcome } from "../client/client";
 import type { KeyAccess, ReadNode } from "../client/deployment";
-import { KeyPipeline } from "../client/key-pipeline";
+import { KeyPipeline, listDistinct } from "../client/key-pipeline";
 import { isCommandRefused } from "../client/refusals";
 import { bytesIn, redirection, replyFailure } from "../client/replies";
 import { encodeReply } from "../client/resp";
@@ -36,7 +36,7 @@ interface SendOptions {
 /** Bytes of a command beside its key, and of a short reply. */
 const COMMAND_BYTES = 48;
 
-/** Sends one command for each of many keys of one database, for searches, counts, marks and exports. */
+/** Sends one command for each of many keys of one database, for searches, counts, marks, exports and the key analysis. */
 export class BulkReader {
   private queue: Promise<unknown> = Promise.resolve();
 
@@ -77,15 +77,24 @@ export class BulkReader {
   }
 
   /** Sends a command for each key: in one pipeline, or in as many as the server has room for. */
-  async send(command: Command, keys: ByteList, { fields, sizeAt }: SendOptions = {}): Promise<TimedReplies> {
+  send(command: Command, keys: ByteList, options?: SendOptions): Promise<TimedReplies> {
+    return this.sendEach(new Array<Command>(keys.length).fill(command), keys, options);
+  }
+
+  /** Like `send`, with a command of its own for each key. Equal commands must be the same object. */
+  async sendEach(
+    commands: readonly Command[],
+    keys: ByteList,
+    { fields, sizeAt }: SendOptions = {},
+  ): Promise<TimedReplies> {
     const exchange = async () => {
       const room = keys.length > 1 ? await this.findRoom(keys) : Number.POSITIVE_INFINITY;
       const sentAt = Date.now();
       if (room === Number.POSITIVE_INFINITY)
-        return { sentAt, ...(await this.exchange(command, keys, fields)), receivedAt: Date.now() };
+        return { sentAt, ...(await this.exchange(commands, keys, fields)), receivedAt: Date.now() };
       const parts: BulkReplies[] = [];
       for (const indexes of splitBySize(keys.length, (at) => COMMAND_BYTES + keys.size(at) + (sizeAt?.(at) ?? 0), room))
-        parts.push(await this.exchange(command, keys.select(indexes), fields?.select(indexes)));
+        parts.push(await this.exchange(pick(commands, indexes), keys.select(indexes), fields?.select(indexes)));
       return { sentAt, ...concatReplies(parts), receivedAt: Date.now() };
     };
     if (keys.length === 0) return exchange();
@@ -95,38 +104,44 @@ export class BulkReader {
     return replies;
   }
 
-  private async exchange(command: Command, keys: ByteList, fields?: ByteList): Promise<BulkReplies> {
+  private async exchange(commands: readonly Command[], keys: ByteList, fields?: ByteList): Promise<BulkReplies> {
     if (keys.length === 0) return toReplies([]);
-    const name = fullName(command);
-    if (!this.accepted.has(name)) {
-      const [outcome = null] = await this.batch(command, [keys.at(0)], fields);
-      const isRefused = isFailure(outcome) && isCommandRefused(outcome);
-      if (!isRefused) this.accepted.add(name);
-      if (isRefused || keys.length === 1) return toReplies(new Array(keys.length).fill(outcome));
+    const distinct = listDistinct(commands);
+    const untried = distinct.filter((command) => !this.accepted.has(fullName(command)));
+    if (untried.length) {
+      const firsts = untried.map((command) => commands.indexOf(command));
+      const outcomes = await this.batch(untried, keys.select(firsts), fields?.select(firsts));
+      const accepted = untried.filter((_, at) => !isFailure(outcomes[at]) || !isCommandRefused(outcomes[at]));
+      for (const command of accepted) this.accepted.add(fullName(command));
+      if (untried.length === keys.length) return toReplies(outcomes);
+      // Only `batch` leaves out the commands on which a proxy hangs up.
+      if (accepted.length < untried.length)
+        return toReplies(
+          distinct.length === 1 ? new Array(keys.length).fill(outcomes[0]) : await this.batch(commands, keys, fields),
+        );
     }
-    return this.sendAccepted(command, keys, fields);
+    return this.sendAccepted(commands, keys, fields);
   }
 
   protected async sendAccepted(
-    command: Command,
+    commands: readonly Command[],
     keys: ByteList,
     fields?: ByteList,
     node = this.node,
   ): Promise<BulkReplies> {
-    const pipeline = new KeyPipeline(command, keys, fields);
+    const pipeline = new KeyPipeline(commands, keys, fields);
     const list = await node?.sendForKeys(this.db, pipeline, this.signal);
     const failures = this.toFailures(pipeline.errors, node?.hostPort);
     if (list && ![...new Set(failures.values())].some(redirection)) return { list, failures };
-    return toReplies(await this.batch(command, keys.toArray(), fields));
+    return toReplies(await this.batch(commands, keys, fields));
   }
 
-  private batch(command: Command, keys: readonly Buffer[], fields?: ByteList): Promise<readonly Outcome[]> {
-    const [name, ...args] = command;
-    const commands = keys.map((key, at) => ({
-      key,
-      command: aboutKey(key, fields ? [name, fields.at(at), ...args] : command),
-    }));
-    return this.deployment.batch(this.db, commands, this.signal);
+  private batch(commands: readonly Command[], keys: ByteList, fields?: ByteList): Promise<readonly Outcome[]> {
+    const requests = commands.map(([name, ...args], at) => {
+      const key = keys.at(at);
+      return { key, command: aboutKey(key, [name, ...(fields ? [fields.at(at)] : []), ...args]) };
+    });
+    return this.deployment.batch(this.db, requests, this.signal);
   }
 
   private toFailures(errors: ReadonlyMap<number, string>, hostPort = "?"): ReadonlyMap<number, Failure> {
@@ -163,6 +178,9 @@ class PipelinedKeyReader extends KeyReader {
     return Math.min(wanted, await this.bulk.findRoom(this.keys));
   }
 }
+
+export const pick = (commands: readonly Command[], indexes: readonly number[]): readonly Command[] =>
+  indexes.map((index) => commands[index] as Command);
 
 /** Groups the indexes below `length` so that each group has at most `maxBytes`, or else one index. */
 function* splitBySize(length: number, sizeAt: (index: number) => number, maxBytes: number): Generator<number[]> {

@@ -2,7 +2,7 @@ import { type Failure, orFailure } from "../../../core/failure";
 import { ByteList, copyBytes } from "../../kit/names/byte-list";
 import type { Command } from "../allowed";
 import type { Route } from "../replicas/reads";
-import { BulkReader, type BulkReplies, toReplies } from "./bulk-reader";
+import { BulkReader, type BulkReplies, pick, toReplies } from "./bulk-reader";
 
 /** Reads keys of any slots, with one pipeline for each shard. A shard that fails affects only its own keys. */
 export class ClusterReader extends BulkReader {
@@ -25,14 +25,18 @@ export class ClusterReader extends BulkReader {
     return Math.min(...rooms.filter((room) => typeof room === "number"));
   }
 
-  protected override async sendAccepted(command: Command, keys: ByteList, fields?: ByteList): Promise<BulkReplies> {
+  protected override async sendAccepted(
+    commands: readonly Command[],
+    keys: ByteList,
+    fields?: ByteList,
+  ): Promise<BulkReplies> {
     const { route, signal } = this;
     const findPrimary = await route.locate(signal);
     const groups = Map.groupBy(new Array(keys.length).keys(), (index) => findPrimary(keys.at(index)));
     const shards = [...groups].map(async ([primary, indexes]) => ({
       indexes,
       ...(await super
-        .sendAccepted(command, keys.select(indexes), fields?.select(indexes), route.at(primary))
+        .sendAccepted(pick(commands, indexes), keys.select(indexes), fields?.select(indexes), route.at(primary))
         .catch((error: unknown) => toReplies(new Array(indexes.length).fill(orFailure(signal)(error))))),
     }));
     return mergeReplies(await Promise.all(shards), keys.length);

@@ -4,7 +4,10 @@ import { ByteList } from "../../../../src/systems/kit/names/byte-list";
 import { KeyPipeline } from "../../../../src/systems/redis/client/key-pipeline";
 
 const pipelineOf = (...keys: string[]) =>
-  new KeyPipeline(["GETRANGE", "0", "9"], ByteList.of(keys.map((key) => Buffer.from(key, "latin1"))));
+  new KeyPipeline(
+    new Array(keys.length).fill(["GETRANGE", "0", "9"]),
+    ByteList.of(keys.map((key) => Buffer.from(key, "latin1"))),
+  );
 
 describe("one command for many keys", () => {
   it("is written with the exact bytes of each key", () => {
