@@ -51,7 +51,7 @@ export class MixedPipeline {
   ) {}
 
   request(): Buffer {
-    return encodeCommands(this.commands, "utf8");
+    return encodeCommands(this.commands);
   }
 
   /** Takes the next bytes, and returns the responses once all have arrived. */

@@ -12,13 +12,10 @@ export function encodeAsLatin1(reply: Reply): string {
   return `*${reply.length}\r\n${reply.map(encodeAsLatin1).join("")}`;
 }
 
-/**
- * Encodes a pipeline, without a Buffer for each argument.
- * @param encoding "latin1" if the arguments have one character for each byte
- */
-export function encodeCommands(commands: readonly (readonly string[])[], encoding: "utf8" | "latin1"): Buffer {
+/** Encodes a pipeline as UTF-8, without a Buffer for each argument. */
+export function encodeCommands(commands: readonly (readonly string[])[]): Buffer {
   const request = joinCommands(commands, (part) => part.length);
-  const bytes = Buffer.from(request, encoding);
+  const bytes = Buffer.from(request);
   // Only UTF-8 beyond ASCII, which is rare, needs its bytes counted.
   return bytes.length === request.length ? bytes : Buffer.from(joinCommands(commands, Buffer.byteLength));
 }

@@ -11,7 +11,7 @@ import { shownKey } from "../../kit/keys/edited-key";
 import type { ServerNode } from "../client/deployment";
 import { ErrorResponse, MixedPipeline, Oversized, type TextCommand } from "../client/mixed-pipeline";
 import { bigIn, type Reply, serverMessage } from "../client/replies";
-import { encodeCommands } from "../client/resp";
+import { encodeWrites } from "../client/write-command";
 import { isUncheckedUse } from "../commands/command";
 import type { RedisEditContext } from "../keys/edit-context";
 import { fromLatin1 } from "../values/entries";
@@ -51,7 +51,7 @@ class TypedPipeline extends MixedPipeline {
   }
 
   override request(): Buffer {
-    return encodeCommands(this.commands, "latin1");
+    return encodeWrites(this.commands);
   }
 
   protected override readInteger(bytes: Buffer, start: number, end: number): bigint {

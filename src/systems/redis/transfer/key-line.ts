@@ -46,6 +46,8 @@ export interface KeyLine extends KeyHead {
   readonly discard: boolean;
   /** The bytes of the value, or its elements as arguments of HSET, RPUSH, SADD or ZADD. */
   readonly items: readonly string[];
+  /** The length of `items`, without the cost of parsing them. */
+  readonly itemCount: number;
   /** By the index of the field in `items`. */
   readonly fieldTtls: ReadonlyMap<number, number> | undefined;
   readonly entries: readonly StreamEntry[];
@@ -106,6 +108,7 @@ export function parseKeyLine(json: unknown, number: number, bytes: Buffer, isFir
     more: requireFlag(fields.more, "more"),
     discard: requireFlag(fields.discard, "discard"),
     items: NONE,
+    itemCount: 0,
     fieldTtls: undefined,
     entries: NONE,
     stream: isStream && isFirst ? parseStreamState(fields) : undefined,
@@ -114,6 +117,7 @@ export function parseKeyLine(json: unknown, number: number, bytes: Buffer, isFir
   const example = EXAMPLES[type];
   if (type === "string" || type === "json" || type === "dump") {
     line.items = [requireBytes(fields.value, "value", example)];
+    line.itemCount = 1;
     return line;
   }
   // Of the collections, only a stream can be empty.
@@ -137,6 +141,7 @@ export function parseKeyLine(json: unknown, number: number, bytes: Buffer, isFir
     line.items = items;
     line.fieldTtls = fieldTtls;
   }
+  line.itemCount = line.items.length;
   return line;
 }
 

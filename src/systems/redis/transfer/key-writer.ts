@@ -7,6 +7,8 @@ import type { Deployment } from "../client/deployment";
 import type { TextCommand } from "../client/mixed-pipeline";
 import { isCommandRefused, isKeyDenied, isLost } from "../client/refusals";
 import { serverMessage } from "../client/replies";
+import { type LazyArguments, toTextCommand, type WriteCommand } from "../client/write-command";
+import { CREATION_SHA } from "../permits/imports";
 import type { CheckedWrite, CheckedWrites, WriteResult } from "./checked-writes";
 import { sendPipeline } from "./pipeline";
 import type { Replacement } from "./replacement";
@@ -42,13 +44,13 @@ export interface KeyDraft {
 type Take = (response: unknown) => void;
 
 interface Queue {
-  readonly commands: TextCommand[];
+  readonly commands: WriteCommand[];
   readonly takers: Take[];
 }
 
 /**
- * Writes whole keys in pipelines. A key changes in one step, by SET or by RENAME once all of its parts are confirmed, so
- * that it always has either its old or its new value. What destroys a key follows its pipeline, through `CheckedWrites`.
+ * Writes whole keys in pipelines. A key changes in one step, by SET, by a script, or by RENAME once all of its parts are
+ * confirmed, so that it always has either its old or its new value. What destroys a key follows its pipeline, through `CheckedWrites`.
  */
 export class KeyWriter {
   readonly report = new WriteReport();
@@ -72,15 +74,38 @@ export class KeyWriter {
     this.toTemporary = createTemporaryNames(deployment.mode === "cluster");
   }
 
-  set(write: KeyWrite, value: string): void {
+  set(write: KeyWrite, value: string | LazyArguments): void {
     const { db, key, replaces, expiresAt } = write;
-    const build = (...options: readonly string[]): TextCommand =>
-      expiresAt === undefined
-        ? ["SET", key, value, ...options]
-        : ["SET", key, value, ...options, "PX", formatTimeLeft(expiresAt)];
+    const build = (): WriteCommand => {
+      const command: [string, ...WriteCommand[number][]] = replaces ? ["SET", key, value] : ["SET", key, value, "NX"];
+      if (expiresAt !== undefined) command.push("PX", formatTimeLeft(expiresAt));
+      return command;
+    };
     if (replaces)
-      this.checked.push({ db, key, build: () => [build()], take: (result) => this.settleChecked(write, result) });
-    else this.queue(db, build("NX"), (response) => this.settle(write, response, response === null));
+      this.checked.push({
+        db,
+        key,
+        build: () => [toTextCommand(build())],
+        take: (result) => this.settleChecked(write, result),
+      });
+    else this.queue(db, build(), (response) => this.settle(write, response, response === null));
+  }
+
+  /**
+   * Creates a collection with `CREATION_SCRIPT`, unless its key exists.
+   * @param onRefused is called if the server has refused the script, which has then written nothing
+   */
+  create(write: KeyWrite, addition: string, elements: LazyArguments | readonly string[], onRefused: () => void): void {
+    const { db, key, expiresAt } = write;
+    const ttl = expiresAt === undefined ? "" : formatTimeLeft(expiresAt);
+    const command: WriteCommand =
+      "items" in elements
+        ? ["EVALSHA", CREATION_SHA, "1", key, ttl, addition, elements]
+        : ["EVALSHA", CREATION_SHA, "1", key, ttl, addition, ...elements];
+    this.queue(db, command, (response) => {
+      if (isFailure(response) && !isLost(response)) onRefused();
+      else this.settle(write, response, !isFailure(response) && Number(response) === 0);
+    });
   }
 
   remove(db: number, key: string): void {
@@ -184,7 +209,7 @@ export class KeyWriter {
     this.compactAt = 1.1 * this.drafts.length;
   }
 
-  private queue(db: number, command: TextCommand, take: Take): void {
+  private queue(db: number, command: WriteCommand, take: Take): void {
     const { commands, takers } = getOrCreate(this.queues, db, createQueue);
     commands.push(command);
     takers.push(take);

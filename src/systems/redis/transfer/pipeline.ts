@@ -5,7 +5,7 @@ import { MAX_REPLY_BYTES } from "../client/client";
 import type { Deployment, KeyCommand, ServerNode } from "../client/deployment";
 import { ErrorResponse, MixedPipeline, type TextCommand } from "../client/mixed-pipeline";
 import { redirection, replyFailure } from "../client/replies";
-import { encodeCommands } from "../client/resp";
+import { encodeWrites, toTextCommand, type WriteCommand } from "../client/write-command";
 import { findKeyArgument } from "../permits/imports";
 import { fromLatin1 } from "../values/entries";
 
@@ -19,17 +19,18 @@ const KEYLESS: Readonly<Record<string, number>> = { MULTI: 1, EXEC: -1 };
 export async function sendPipeline(
   deployment: Deployment,
   db: number,
-  commands: readonly TextCommand[],
+  commands: readonly WriteCommand[],
   signal: AbortSignal,
 ): Promise<readonly unknown[]> {
   if (commands.length === 0) return [];
   const locate = await deployment.locate(signal);
   // MULTI and EXEC go to the node of the commands between them.
-  const findNode = (at: number) => locate(toKey(commands[at + (KEYLESS[commands[at]?.[0] ?? ""] ?? 0)] as TextCommand));
+  const findNode = (at: number) =>
+    locate(toKey(commands[at + (KEYLESS[commands[at]?.[0] ?? ""] ?? 0)] as WriteCommand));
   if (deployment.mode !== "cluster") return sendToNode(findNode(0), db, commands, signal);
   const responses = new Array<unknown>(commands.length).fill(null);
-  const send = async (indexes: readonly number[], ask: (own: TextCommand[]) => Promise<readonly unknown[]>) => {
-    const own = await ask(indexes.map((at) => commands[at] as TextCommand));
+  const send = async (indexes: readonly number[], ask: (own: WriteCommand[]) => Promise<readonly unknown[]>) => {
+    const own = await ask(indexes.map((at) => commands[at] as WriteCommand));
     for (const [at, index] of indexes.entries()) responses[index] = own[at];
   };
   const shards = [...Map.groupBy(commands.keys(), findNode)];
@@ -48,16 +49,17 @@ export async function sendPipeline(
 }
 
 class BytePipeline extends MixedPipeline {
-  constructor(commands: readonly TextCommand[]) {
-    super(commands, { maxResponse: MAX_REPLY_BYTES, room: MAX_REPLY_BYTES });
+  constructor(private readonly writes: readonly WriteCommand[]) {
+    // The client reads only names and keys from these, which are text.
+    super(writes as readonly TextCommand[], { maxResponse: MAX_REPLY_BYTES, room: MAX_REPLY_BYTES });
   }
 
   override request(): Buffer {
-    return encodeCommands(this.commands, "latin1");
+    return encodeWrites(this.writes);
   }
 }
 
-async function sendToNode(node: ServerNode, db: number, commands: readonly TextCommand[], signal: AbortSignal) {
+async function sendToNode(node: ServerNode, db: number, commands: readonly WriteCommand[], signal: AbortSignal) {
   const pipeline = new BytePipeline(commands);
   const lost = await node.sendOnce(db, pipeline, signal).catch(orFailure(signal));
   const { responses, error } = pipeline;
@@ -80,10 +82,12 @@ async function sendToNode(node: ServerNode, db: number, commands: readonly TextC
   return responses.map(explainAll);
 }
 
-const failAll = (commands: readonly TextCommand[], signal: AbortSignal) => (error: unknown) =>
+const failAll = (commands: readonly WriteCommand[], signal: AbortSignal) => (error: unknown) =>
   new Array<unknown>(commands.length).fill(orFailure(signal)(error));
 
-const toKey = (command: TextCommand): Buffer => fromLatin1(findKeyArgument(command) ?? "");
+const toKey = (command: WriteCommand): Buffer => fromLatin1(`${findKeyArgument(command) ?? ""}`);
 
-const toKeyCommands = (commands: readonly TextCommand[]): KeyCommand[] =>
-  commands.map((command) => ({ key: toKey(command), command: [command[0], ...command.slice(1).map(fromLatin1)] }));
+const toKeyCommands = (commands: readonly WriteCommand[]): KeyCommand[] =>
+  commands
+    .map(toTextCommand)
+    .map((command) => ({ key: toKey(command), command: [command[0], ...command.slice(1).map(fromLatin1)] }));

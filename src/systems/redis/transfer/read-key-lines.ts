@@ -6,6 +6,7 @@ import { MAX_REPLY_BYTES } from "../client/client";
 import { parseByteJson, parseBytes } from "../values/byte-text";
 import { assertJsonValue, type KeyLine, parseKeyLine } from "./key-line";
 import { LineError } from "./line-fields";
+import { parsePlainLine } from "./plain-line";
 import { createEntryCheck, type StreamEntry } from "./stream-line";
 
 /** The valid lines of an input, in pages. Rejects at the first bad one. */
@@ -40,6 +41,8 @@ class KeyLineReader {
 
   private parse(source: InputLine): KeyLine {
     const { open } = this;
+    const plain = !open && parsePlainLine(source);
+    if (plain) return plain;
     const json = parseByteJson(source.bytes);
     if (!isRecord(json)) {
       // This explains every other reason.
@@ -60,7 +63,7 @@ class KeyLineReader {
     const whole = this.whole + (line.items[0] ?? "");
     if (whole.length > MAX_REPLY_BYTES) throw new LineError(text("It is longer than {0}.", size(MAX_REPLY_BYTES)));
     this.whole = line.more ? whole : "";
-    if (line.more || line.discard) return { ...line, items: [] };
+    if (line.more || line.discard) return { ...line, items: [], itemCount: 0 };
     if (line.type === "json") assertJsonValue(whole);
     return { ...line, items: [whole] };
   }

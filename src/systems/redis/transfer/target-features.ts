@@ -28,8 +28,8 @@ export function listFeatures(identity: Identity) {
  */
 const TIME_SERIES_DUMP = `\x07\x81${Buffer.from("TSDB-TYP", "base64url").toString("latin1")}`;
 
-export const isTimeSeries = ({ type, items }: KeyLine): boolean =>
-  type === "dump" && items[0]?.startsWith(TIME_SERIES_DUMP) === true;
+export const isTimeSeries = (line: KeyLine): boolean =>
+  line.type === "dump" && line.items[0]?.startsWith(TIME_SERIES_DUMP) === true;
 
 /** RedisTimeSeries drops the rules of a series that RESTORE creates, and those that lead to one that is deleted. */
 export const warnOfTimeSeries = (keys: number): readonly Text[] =>
@@ -61,8 +61,8 @@ export class FeatureNeeds {
 
   add(line: KeyLine): void {
     this.bytes += line.bytes.length;
-    if (UNPACKED_TYPES.has(line.type) && line.items.length > MAX_PACKED_STRINGS)
-      this.bytes += line.items.length * STRING_OVERHEAD;
+    if (UNPACKED_TYPES.has(line.type) && line.itemCount > MAX_PACKED_STRINGS)
+      this.bytes += line.itemCount * STRING_OVERHEAD;
     this.hasTtls ||= line.ttlMs !== undefined || line.fieldTtls !== undefined;
     this.fieldTtls += line.fieldTtls?.size ?? 0;
     if (line.type === "json") this.json ??= line;

@@ -1,12 +1,14 @@
 import type { RedisEditContext } from "../keys/edit-context";
+import { ADDITIONS } from "../permits/imports";
 import type { CheckedKeys } from "./check-keys";
+import { loadCreationScript } from "./creation-script";
 import type { KeyLine } from "./key-line";
 import { formatTimeLeft, type KeyDraft, type KeyWrite, type KeyWriter } from "./key-writer";
+import { PlainLine } from "./plain-line";
 import { readKeyLines } from "./read-key-lines";
 import { StreamBuilder } from "./stream-builder";
 import { listFeatures, type TargetFeatures } from "./target-features";
 
-const ADDITIONS = { hash: "HSET", list: "RPUSH", set: "SADD", zset: "ZADD" } as const;
 /** The server blocks other clients while a command runs. An even number keeps pairs together. */
 const MAX_ARGUMENTS = 2_000;
 
@@ -28,26 +30,52 @@ export async function writeLines(
   const features = listFeatures(opened.identity);
   let index = 0;
   let builder: ValueBuilder | undefined;
+  /** Undefined until a key needs the script. */
+  let hasScript: boolean | undefined;
+  let now = 0;
+
+  /** Undefined for a key that is not written. */
+  const planWrite = (line: KeyLine): KeyWrite | undefined => {
+    const action = keys.actions.at(index++);
+    if (action === "skip") writer.report.skipped++;
+    if (action !== "add" && action !== "replace") return undefined;
+    const expiresAt = line.ttlMs === undefined ? undefined : (ttlsFrom ?? now) + line.ttlMs;
+    const plain = { db: keys.findDatabase(line), key: line.key, replaces: action === "replace", expiresAt };
+    const write = keys.adapt?.(plain, index - 1) ?? plain;
+    if (write.expiresAt === undefined || write.expiresAt > now) return write;
+    writer.report.expired++;
+    return undefined;
+  };
+  const beginDraft = (write: KeyWrite) => new ValueBuilder(writer, writer.begin(write), features, ttlsFrom ?? now);
+  const create = (write: KeyWrite, addition: string, line: KeyLine) =>
+    writer.create(write, addition, line instanceof PlainLine ? line : line.items, () => {
+      // A draft needs no script, and its commands get the server's own reason if they are refused too.
+      hasScript = false;
+      beginDraft(write).add(line);
+    });
+
   for await (const lines of readKeyLines(keys.input, signal)) {
-    const now = Date.now();
+    now = Date.now();
     for (const line of lines) {
-      if (line.isFirst) {
-        builder = undefined;
-        const action = keys.actions.at(index++);
-        if (action === "skip") writer.report.skipped++;
-        if (action !== "add" && action !== "replace") continue;
-        const expiresAt = line.ttlMs === undefined ? undefined : (ttlsFrom ?? now) + line.ttlMs;
-        const plain = { db: keys.findDatabase(line), key: line.key, replaces: action === "replace", expiresAt };
-        const write = keys.adapt?.(plain, index - 1) ?? plain;
-        if (write.expiresAt !== undefined && write.expiresAt <= now) writer.report.expired++;
-        else if (line.type === "string" && !line.more) writer.set(write, line.items[0] ?? "");
-        else builder = new ValueBuilder(writer, writer.begin(write), features, ttlsFrom ?? now);
+      if (line.isFirst) builder = undefined;
+      const write = line.isFirst && planWrite(line);
+      if (write && line.type === "string" && !line.more)
+        writer.set(write, line instanceof PlainLine ? line : (line.items[0] ?? ""));
+      else if (write) {
+        const addition = !write.replaces && findOnlyAddition(line);
+        if (addition) hasScript ??= await loadCreationScript(opened, signal);
+        if (addition && hasScript) create(write, addition, line);
+        else builder = beginDraft(write);
       }
       builder?.add(line);
     }
     await flush();
   }
 }
+
+/** The command that writes all of a collection, if one suffices. */
+const findOnlyAddition = ({ type, more, fieldTtls, itemCount }: KeyLine): string | undefined =>
+  more || fieldTtls || itemCount > MAX_ARGUMENTS ? undefined : ADDITIONS[type as keyof typeof ADDITIONS];
 
 /** Turns the lines of one key into commands for its draft. */
 class ValueBuilder {
