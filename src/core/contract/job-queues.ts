@@ -45,6 +45,8 @@ export interface JobEntry {
 export interface JobQueueRequest {
   /** The IDs of the queues to read. By default, all queues are read. */
   readonly queues?: readonly string[];
+  /** The names or IDs of the queues that are wanted, among those that the scan finds. Others may be left out. */
+  readonly names?: readonly string[];
 }
 
 export interface SeenKey {

@@ -1,6 +1,7 @@
 import { connectionKey, type SessionPool } from "../../connections/session-pool";
 import { type Address, connectionAddress, containsAddress } from "../../core/address";
-import type { JobQueueSample } from "../../core/contract/job-queues";
+import { getOrCreate } from "../../core/collections/group-by";
+import type { JobQueueSample, JobQueuesSample } from "../../core/contract/job-queues";
 import type { GroupSample, LagKind, Missing, NextRecord, Position } from "../../core/contract/lag";
 import { type Deliveries, type PendingRow, parseConsumer } from "../../core/contract/pending";
 import type { Program, ProgramRun } from "../../core/contract/programs";
@@ -13,10 +14,14 @@ import type { LagMemory } from "../../features/lag/past/memory";
 import type { LagSnapshot } from "../../features/lag/snapshot";
 import { FeatureService } from "./feature-service";
 import { JobQueues, readWhileScanning, selectMissing } from "./job-queues";
+import { NamedQueues } from "./named-queues";
 import { SparkQueries } from "./spark/queries";
 
 /** Up to this number of groups, members and record times are read for all of them. They cost additional requests. */
 const MAX_DETAILED_GROUPS = 100;
+
+/** Marks a snapshot that was read for some names. Their caller lacks nothing, but a view may show that snapshot first. */
+const OTHER_QUEUES: Missing = { what: text("Other job queues"), why: text("They have not been read yet.") };
 
 /** The consumer groups and queues of each connection. */
 export class LagService extends FeatureService<"lag", LagSnapshot, LagMonitor> {
@@ -28,6 +33,7 @@ export class LagService extends FeatureService<"lag", LagSnapshot, LagMonitor> {
   markPrograms: (snapshot: LagSnapshot, connection: Address) => void = () => {};
   /** The keys of the connections that the user has closed. */
   private readonly disconnected = new Set<string>();
+  private readonly namedQueues = new WeakMap<LagMonitor, NamedQueues>();
   private readonly stopFollowing: () => void;
 
   constructor(
@@ -48,7 +54,7 @@ export class LagService extends FeatureService<"lag", LagSnapshot, LagMonitor> {
           markPrograms: (snapshot) => this.markPrograms(snapshot, connection),
           memory: () => memory?.(connection),
           queries: new SparkQueries(pool, connection, (other) => this.disconnected.has(connectionKey(other))),
-          sampleJobs: (signal) => (this.has(connection, "jobs") ? this.jobs.sample(connection, {}, signal) : undefined),
+          sampleJobs: (signal) => (this.has(connection, "jobs") ? this.sampleJobs(connection, signal) : undefined),
           readJobs: (request, signal) => this.jobs.readJobs(connection, request, signal),
         }),
       unsupported: (name) => text("{0} does not report consumer lag.", name),
@@ -144,11 +150,19 @@ export class LagService extends FeatureService<"lag", LagSnapshot, LagMonitor> {
     const wanted = ids && new Set(ids);
     const isNamed = (sample: GroupSample) => !wanted || listRowNames(sample).some((name) => wanted.has(name));
     const readsTopic = (sample: GroupSample) => topic === undefined || mayRead(sample, topic);
-    const snapshot = await readWhileScanning(
-      () => (ids ? monitor.once(signal, ids, isNamed) : readAllGroups(monitor, readsTopic, signal)),
-      ({ groups: rows, missing, unchecked = [] }) =>
-        stream || ids?.every((id) => rows.some(({ sample }) => sample.id === id)) ? [] : [...missing, ...unchecked],
-    );
+    const read = (names: readonly string[] | undefined) =>
+      this.getNamedQueues(monitor).during(names, () =>
+        readWhileScanning(
+          () => (ids ? monitor.once(signal, ids, isNamed) : readAllGroups(monitor, readsTopic, signal)),
+          ({ groups: rows, missing, unchecked = [] }) =>
+            stream || ids?.every((id) => rows.some(({ sample }) => sample.id === id)) ? [] : [...missing, ...unchecked],
+        ),
+      );
+    let snapshot = await read(ids);
+    const found = new Set(snapshot.groups.flatMap(({ sample }) => listRowNames(sample)));
+    // The other queues have the names that are suggested for a mistyped one.
+    if (snapshot.unchecked?.includes(OTHER_QUEUES) && !ids?.every((id) => found.has(id))) snapshot = await read(undefined);
+    const unchecked = snapshot.unchecked?.filter((one) => one !== OTHER_QUEUES) ?? [];
     const named = snapshot.groups.filter(({ sample }) => isNamed(sample));
     const queues = named.flatMap(({ sample }) => jobFigures(sample) ?? []);
     const inside = new Set((await this.jobs.select(address, queues, signal)).map(({ id }) => id));
@@ -166,9 +180,20 @@ export class LagService extends FeatureService<"lag", LagSnapshot, LagMonitor> {
       groups: chosen,
       otherQueues: topic === undefined ? queues.length - inside.size : 0,
       outside: groups ? named.flatMap(({ sample }) => (isAtAddress(sample) ? [] : listRowNames(sample))) : [],
-      unchecked: selectMissing(snapshot.unchecked ?? [], address, { hasRows: chosen.length > 0, isNamed: !!ids }),
+      unchecked: selectMissing(unchecked, address, { hasRows: chosen.length > 0, isNamed: !!ids }),
       missing: [...absent, ...snapshot.missing],
     };
+  }
+
+  private getNamedQueues(monitor: LagMonitor): NamedQueues {
+    return getOrCreate(this.namedQueues, monitor, () => new NamedQueues());
+  }
+
+  private async sampleJobs(connection: Address, signal: AbortSignal): Promise<JobQueuesSample> {
+    const monitor = this.monitor(connection);
+    const names = this.getNamedQueues(monitor).select(monitor.hasSubscribers);
+    const sample = await this.jobs.sample(connection, { names }, signal);
+    return names ? { ...sample, missing: [...sample.missing, OTHER_QUEUES] } : sample;
   }
 
   /** Reports a missing topic or stream, so that a mistyped name does not look like one without groups. */

@@ -64,11 +64,12 @@ async function findQueue(
   call: Call,
   name: string | undefined,
 ): Promise<{ queue: JobQueueSample; unread: readonly Missing[] }> {
-  const { inside, missing: all } = await readQueues(call, name && parseQueueId(name) ? { queues: [name] } : {});
+  const request = name === undefined ? {} : parseQueueId(name) ? { queues: [name] } : { names: [name] };
+  const { inside, missing: all } = await readQueues(call, request);
   const named = inside.filter((queue) => name === undefined || name === queue.name || name === queue.id);
   const missing = selectMissing(all, call.address, { hasRows: named.length > 0, isNamed: name !== undefined });
   if (named[0] && named.length === 1) return { queue: named[0], unread: missing.filter(({ place }) => place) };
-  const fix = offerQueues(named.length ? named : inside);
+  const fix = offerQueues(named.length ? named : request.names ? (await readQueues(call, {})).inside : inside);
   if (named.length) throw new Failure({ code: "invalid", what: text("Several job queues match."), fix });
   const what =
     name === undefined ? text("No job queue was found.") : text("The job queue {0} was not found.", shown(name));

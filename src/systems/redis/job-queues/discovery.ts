@@ -102,6 +102,11 @@ export class QueueDiscovery {
     return gaps;
   }
 
+  /** Whether `stepUnnamed` must get the figures of a queue. */
+  needsFigures(queue: JobQueue): boolean {
+    return this.unnamed.some((finder) => finder.owns(queue));
+  }
+
   /** Like `step`, for the queues of jobs that these figures do not explain. */
   async stepUnnamed(queues: readonly JobQueueSample[], signal: AbortSignal): Promise<readonly Text[]> {
     return (await Promise.all(this.unnamed.map((finder) => finder.step(queues, signal)))).flat();

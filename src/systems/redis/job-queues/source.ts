@@ -65,7 +65,7 @@ export class RedisJobQueues implements JobQueueSource {
     this.discovery = new QueueDiscovery(opened, this.databases, pages, sparesKeys);
   }
 
-  async sample({ queues }: JobQueueRequest, signal: AbortSignal): Promise<JobQueuesSample> {
+  async sample({ queues, names }: JobQueueRequest, signal: AbortSignal): Promise<JobQueuesSample> {
     if (queues)
       return this.readQueues(
         [...new Set(queues)].flatMap((id) => parseQueueId(id) ?? []),
@@ -73,9 +73,14 @@ export class RedisJobQueues implements JobQueueSource {
         signal,
       );
     const gaps = await this.discovery.step(signal);
-    const sample = await this.readQueues(this.discovery.queues, gaps, signal);
+    const wanted = names && new Set(names);
+    const select = () =>
+      this.discovery.queues.filter(
+        (queue) => !wanted || wanted.has(queue.name) || wanted.has(queue.id) || this.discovery.needsFigures(queue),
+      );
+    const sample = await this.readQueues(select(), gaps, signal);
     const further = await this.discovery.stepUnnamed(sample.queues, signal);
-    const known = this.discovery.queues;
+    const known = select();
     const isWhole = known.length === sample.queues.length && !further.length;
     const last = isWhole ? sample : await this.readQueues(known, gaps.length ? gaps : further, signal);
     return { ...last, missing: [...last.missing, ...this.discovery.unread.map((one) => this.describeUnread(one))] };

@@ -36,7 +36,7 @@ export class UnnamedQueues {
   private candidates = 0;
   /** Whether keys were left out for the present surplus, so that the server evicts as before. */
   private hasSpared = false;
-  /** The number of known queues, and those of the jobs that they do not hold. */
+  /** The number of the library's known queues, and those of the jobs that they do not hold. */
   private surplus = "";
   /** The surplus that the last complete round was for. Jobs without any queue would cause a round at each refresh. */
   private searched?: { readonly surplus: string; readonly until: number };
@@ -95,6 +95,10 @@ export class UnnamedQueues {
     this.counting.set(db, jobs);
   }
 
+  owns(queue: JobQueue): boolean {
+    return queue.library === this.library.name;
+  }
+
   endCount(): void {
     [this.counted, this.counting] = [this.counting, new Map()];
     if (!this.counted.size) [this.searched, this.hasSpared] = [undefined, false];
@@ -111,7 +115,8 @@ export class UnnamedQueues {
     // A count is compared once, since workers soon make it too high.
     if (this.counted.size) {
       const wanted = [...this.counted].filter(([db, { count }]) => count > countHeld(db));
-      this.surplus = [queues.length, ...wanted.map(([db, { count }]) => `${db}:${count - countHeld(db)}`)].join();
+      const known = queues.filter((queue) => this.owns(queue)).length;
+      this.surplus = [known, ...wanted.map(([db, { count }]) => `${db}:${count - countHeld(db)}`)].join();
       if (this.searched?.surplus !== this.surplus || this.searched.until <= performance.now())
         this.searched = undefined;
       this.wanted = new Map(this.searched ? [] : wanted);
@@ -123,7 +128,7 @@ export class UnnamedQueues {
   }
 
   private selectOwn<T extends JobQueue>(queues: readonly T[], db: number): readonly T[] {
-    return queues.filter((queue) => queue.db === db && queue.library === this.library.name);
+    return queues.filter((queue) => queue.db === db && this.owns(queue));
   }
 
   private async confirm(

@@ -10,6 +10,7 @@ import { SPARED_KEYS } from "../client/eviction-policy";
 import { isKeyDenied, isRefusal, type Permissions, refusalText } from "../client/refusals";
 import { numberIn, type Reply, redirection, textIn } from "../client/replies";
 import { ENTRY_TYPES } from "./entry-questions";
+import type { EntryReader } from "./entry-reader";
 import type { IdleTimes } from "./idle-times";
 
 const KEYS_PER_BATCH = 500;
@@ -30,6 +31,8 @@ export interface Scanned {
   /** its number of keys, if INFO has reported it */
   readonly size: number | undefined;
   readonly idleTimes: IdleTimes;
+  /** reads the locks that the scan finds */
+  readonly reader: Pick<EntryReader, "noteType">;
   /** true if reading a length does not count as an access */
   readonly noTouch: boolean;
   /** true if only keys whose names suggest a lock may be read, because that changes what the server evicts */
@@ -51,6 +54,8 @@ export interface ScanRefusals {
 interface Candidate {
   readonly name: Buffer;
   type: EntryType | "other";
+  /** as TYPE has returned it */
+  typeName?: string;
   ttl: number | null;
   /** See `ScanFilter.maxTtl`. */
   readonly maxTtl: number | undefined;
@@ -99,9 +104,11 @@ async function inspect(server: Scanned, names: readonly Buffer[], filter: ScanFi
   const all = names.map((name): Candidate => ({ name, type: "string", ttl: null, maxTtl: filter.maxTtl?.(name) }));
   await readLengths(server, await readTypes(server, all, signal), filter, signal);
   const kept: Buffer[] = [];
-  for (const { name, type, ttl, changed, length = type === "other" ? 0 : ASSUMED_LENGTH } of all)
-    if (!changed && filter.shape({ name, database: server.database, type, ttl, length })) kept.push(name);
-    else server.idleTimes.forget(name);
+  for (const { name, type, typeName, ttl, changed, length = type === "other" ? 0 : ASSUMED_LENGTH } of all)
+    if (!changed && filter.shape({ name, database: server.database, type, ttl, length })) {
+      kept.push(name);
+      if (typeName) server.reader.noteType(name, typeName);
+    } else server.idleTimes.forget(name);
   return kept;
 }
 
@@ -126,6 +133,7 @@ async function readTypes(server: Scanned, all: readonly Candidate[], signal: Abo
   for (const [candidate, reply] of types) {
     const type = textIn(reply);
     const ttl = getTtl(candidate);
+    candidate.typeName = type;
     candidate.type = ENTRY_TYPES[type] ?? "other";
     candidate.ttl = ttl < 0 ? null : ttl;
     candidate.changed ||= type === "none";

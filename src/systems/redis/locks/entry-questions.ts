@@ -66,13 +66,17 @@ const LONG: Known = { is: "string", large: true };
 const NONE: EntryResult = { entry: { type: "none" } };
 const AGAIN: EntryResult = {};
 
-/** The commands to read an entry, depending on what is known about its key. */
+/**
+ * The commands to read an entry, depending on what is known about its key.
+ * @param scannedType what TYPE has just returned to the scan for locks
+ */
 export function questionFor(
   { as, max = ELEMENTS }: EntryRead,
   known: Known | undefined,
   refused: Refused = {},
+  scannedType?: string,
 ): Question {
-  if (known === undefined) return askType(as, refused);
+  if (known === undefined) return askType(as, refused, scannedType);
   if (known.is === "other") return askOther(known.type);
   const is = known.is === "shortString" ? "string" : known.is;
   if (as !== "any" && as !== is) return askOther(is === "sortedSet" ? "zset" : is);
@@ -108,13 +112,16 @@ const living = (
 });
 
 /** These commands do not count as a use of the key. */
-function askType(as: EntryRead["as"], { memory, type: refused }: Refused): Question {
+function askType(as: EntryRead["as"], { memory, type: refused }: Refused, scanned?: string): Question {
   if (refused) return askTtl(refused);
-  const weighed = !memory && (as === "hash" || as === "any");
+  const weighed = !memory && (as === "hash" || as === "any") && (scanned ?? "hash") === "hash";
+  const first = scanned === undefined ? 0 : 1;
+  const commands: readonly Command[] = weighed ? [["TYPE"], ["MEMORY", "USAGE"]] : [["TYPE"]];
   return {
-    without: ["type", "memory"],
-    commands: weighed ? [["TYPE"], ["MEMORY", "USAGE"]] : [["TYPE"]],
-    learn([type, memory]) {
+    without: (["type", "memory"] as const).slice(first),
+    commands: commands.slice(first),
+    learn(replies) {
+      const [type, memory] = scanned === undefined ? replies : [scanned, ...replies];
       if (type === undefined) return AGAIN;
       const name = textIn(type);
       if (name === "none") return NONE;

@@ -76,6 +76,8 @@ interface Step {
 export class EntryReader {
   /** Not a `BoundedMap`, since each round of a read needs all that the round before has learned. */
   private readonly known = new Map<string, Known>();
+  /** The types that the scan has read since the last `read`. Each replaces one TYPE. */
+  private readonly scannedTypes = new Map<string, string>();
   /** whether MGET may be used: not in a cluster, where the keys may be on different nodes, and not if it is denied */
   private together: boolean;
   private readonly refused: Refused = {};
@@ -87,6 +89,10 @@ export class EntryReader {
     private readonly idleTimes?: IdleTimes,
   ) {
     this.together = !cluster;
+  }
+
+  noteType(key: Buffer, type: string): void {
+    if (this.scannedTypes.size < MAX_REMEMBERED_NAMES) this.scannedTypes.set(key.toString("latin1"), type);
   }
 
   /** Returns an entry for each request, in the same order. */
@@ -106,6 +112,7 @@ export class EntryReader {
           );
         }
         await this.ask(reading, open, batch);
+        if (round === 0) this.scannedTypes.clear();
         open = open.filter((index) => !reading.entries[index]);
       }
     } catch (error) {
@@ -143,7 +150,7 @@ export class EntryReader {
         yield this.askTogether(reading, short);
         short = [];
       } else {
-        const question = questionFor(want.read, known, this.refused);
+        const question = questionFor(want.read, known, this.refused, this.scannedTypes.get(want.name));
         yield {
           commands: question.commands.map((command) => ({ key: want.key, command: aboutKey(want.key, command) })),
           hear: (outcomes) => this.learn(reading, index, toEntryResult(question, outcomes, this.refused)),

@@ -110,6 +110,7 @@ export class LockMaster {
       database: db === home ? undefined : `${db}`,
       size: sizes && (sizes.get(db)?.keys ?? 0),
       idleTimes: findIdleTimes(open, db),
+      reader: findReader(open, db),
       noTouch,
       denied,
     }));
@@ -238,6 +239,9 @@ function findIdleTimes({ opened, idleTimes }: Pick<Open, "opened" | "idleTimes">
   return found;
 }
 
+const findReader = (open: Open, db: number): EntryReader =>
+  getOrCreate(open.readers, db, () => new EntryReader(open.opened.deployment.mode === "cluster", findIdleTimes(open, db)));
+
 /** The entries in the order of `wants`, and the ages of those that were read for the first time. */
 async function readEntries(
   open: Open,
@@ -248,9 +252,8 @@ async function readEntries(
   const ages = new Map<Entry, EntryAge>();
   const read = async (db: number, some: readonly WantedEntry[]): Promise<readonly Entry[]> => {
     const idleTimes = findIdleTimes(open, db);
-    const reader = getOrCreate(open.readers, db, () => new EntryReader(deployment.mode === "cluster", idleTimes));
     const batch: Batch = (commands) => deployment.batch(db, commands, signal);
-    const entries = await reader.read(some, batch);
+    const entries = await findReader(open, db).read(some, batch);
     if (idleTimes.isEmpty) return entries;
     const firsts = some.flatMap(({ key, isFirst }, index) => {
       const entry = entries[index];
