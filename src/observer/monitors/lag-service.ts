@@ -161,7 +161,8 @@ export class LagService extends FeatureService<"lag", LagSnapshot, LagMonitor> {
     let snapshot = await read(ids);
     const found = new Set(snapshot.groups.flatMap(({ sample }) => listRowNames(sample)));
     // The other queues have the names that are suggested for a mistyped one.
-    if (snapshot.unchecked?.includes(OTHER_QUEUES) && !ids?.every((id) => found.has(id))) snapshot = await read(undefined);
+    if (snapshot.unchecked?.includes(OTHER_QUEUES) && !ids?.every((id) => found.has(id)))
+      snapshot = await read(undefined);
     const unchecked = snapshot.unchecked?.filter((one) => one !== OTHER_QUEUES) ?? [];
     const named = snapshot.groups.filter(({ sample }) => isNamed(sample));
     const queues = named.flatMap(({ sample }) => jobFigures(sample) ?? []);

@@ -12,6 +12,11 @@ import { CARRIAGE_RETURN, LINE_FEED, splitLines, withoutEnds } from "./split-lin
 const CHUNK_BYTES = 256 * 1024;
 const UTF16: Readonly<Record<string, string>> = { fffe: "utf-16le", feff: "utf-16be" };
 
+/** Returns the buffer for the nth chunk of a file. */
+type Allocate = (nth: number) => Buffer;
+
+const allocateChunk = (): Buffer => Buffer.allocUnsafeSlow(CHUNK_BYTES);
+
 export interface ImportFileOptions {
   /** The name that messages use. The default is the file's name. */
   readonly name?: string;
@@ -29,7 +34,9 @@ export async function openImportFile(
   let head: string | undefined;
   let tail: Buffer[] = [];
   let lineEnd = CARRIAGE_RETURN;
-  for await (const chunk of file.read(signal)) {
+  // Only the last two chunks are kept, while the next is read. New buffers would cost a full collection every 64 MB.
+  const buffers = Array.from({ length: 3 }, allocateChunk);
+  for await (const chunk of file.read(signal, undefined, (nth) => buffers[nth % buffers.length] as Buffer)) {
     head ??= chunk.toString();
     tail = [...tail.slice(-1), chunk];
     if (lineEnd !== LINE_FEED && chunk.includes(LINE_FEED)) lineEnd = LINE_FEED;
@@ -70,11 +77,15 @@ class CheckedFile {
     return crc32(this.checksums.join());
   }
 
-  async *read(signal: AbortSignal, onRead?: ImportFileOptions["onRead"]): AsyncGenerator<Buffer> {
+  async *read(
+    signal: AbortSignal,
+    onRead?: ImportFileOptions["onRead"],
+    allocate: Allocate = allocateChunk,
+  ): AsyncGenerator<Buffer> {
     let decoder: InstanceType<typeof TextDecoder> | undefined;
     let nth = 0;
     try {
-      for await (const chunk of this.readStored(signal)) {
+      for await (const chunk of this.readStored(signal, allocate)) {
         const start = nth++ === 0 ? chunk.toString("hex", 0, 4) : "";
         const refusal = start && refuseForeignFile(this.name, chunk);
         if (refusal) throw refusal;
@@ -91,7 +102,7 @@ class CheckedFile {
     }
   }
 
-  private async *readStored(signal: AbortSignal): AsyncGenerator<Buffer> {
+  private async *readStored(signal: AbortSignal, allocate: Allocate): AsyncGenerator<Buffer> {
     if (this.path === "-" || !(await stat(this.path)).isFile())
       throw cannotImport(
         this.name,
@@ -101,7 +112,7 @@ class CheckedFile {
     try {
       for (let nth = 0; ; nth++) {
         throwIfAborted(signal);
-        const { buffer, bytesRead } = await file.read(Buffer.allocUnsafeSlow(CHUNK_BYTES));
+        const { buffer, bytesRead } = await file.read(allocate(nth));
         const chunk = buffer.subarray(0, bytesRead);
         const checksum = bytesRead * 2 ** 32 + crc32(chunk);
         this.checksums[nth] ??= checksum;

@@ -13,12 +13,11 @@ const MAX_LOOPED_LENGTH = 48;
 
 /** Arguments that write themselves into a request. */
 export interface LazyArguments {
-  readonly itemCount: number;
   readonly items: readonly string[];
-  /** The most that the arguments take together, without their frames. */
-  readonly maxItemBytes: number;
-  /** Writes the arguments as RESP, and returns where they end. */
-  encodeItems(request: Buffer, start: number): number;
+  /** The most that `prependTo` writes. */
+  readonly maxEncodedBytes: number;
+  /** Writes the arguments, beginning with the last. */
+  prependTo(request: RequestWriter): void;
 }
 
 /** A command whose name and key are text. */
@@ -33,39 +32,71 @@ export function encodeWrites(commands: readonly WriteCommand[]): Buffer {
   let size = 0;
   for (const command of commands) {
     size += MAX_FRAME_BYTES * (command.length + 1);
-    for (const arg of command)
-      size += typeof arg === "string" ? arg.length : arg.maxItemBytes + MAX_FRAME_BYTES * arg.itemCount;
+    for (const arg of command) size += typeof arg === "string" ? arg.length : arg.maxEncodedBytes;
   }
-  const request = Buffer.allocUnsafe(size);
-  let at = 0;
-  for (const command of commands) {
-    let count = 0;
-    for (const arg of command) count += typeof arg === "string" ? 1 : arg.itemCount;
-    at = writeLength(request, at, count, STAR);
-    for (const arg of command)
-      at = typeof arg === "string" ? writeText(request, at, arg) : arg.encodeItems(request, at);
+  const request = new RequestWriter(size);
+  for (let index = commands.length - 1; index >= 0; index--) request.prependCommand(commands[index] as WriteCommand);
+  return request.written;
+}
+
+/** Writes RESP from its end. A length precedes what it counts, so nothing has to be measured first. */
+export class RequestWriter {
+  readonly bytes: Buffer;
+  private at: number;
+  /** The arguments of the current command so far. */
+  private count = 0;
+
+  constructor(maxBytes: number) {
+    this.bytes = Buffer.allocUnsafe(maxBytes);
+    this.at = maxBytes;
   }
-  return request.subarray(0, at);
-}
 
-function writeText(request: Buffer, start: number, text: string): number {
-  const at = writeLength(request, start, text.length);
-  if (text.length > MAX_LOOPED_LENGTH) request.write(text, at, "latin1");
-  else for (let index = 0; index < text.length; index++) request[at + index] = text.charCodeAt(index);
-  return writeLineEnd(request, at + text.length);
-}
+  get written(): Buffer {
+    return this.bytes.subarray(this.at);
+  }
 
-/** Writes the line before an argument, and returns where it ends. */
-export function writeLength(request: Buffer, start: number, length: number, sign = DOLLAR): number {
-  request[start] = sign;
-  let end = start + 2;
-  for (let limit = 10; limit <= length; limit *= 10) end++;
-  for (let at = end - 1, rest = length; at > start; at--, rest = (rest / 10) | 0) request[at] = ZERO + (rest % 10);
-  return writeLineEnd(request, end);
-}
+  prependCommand(command: WriteCommand): void {
+    this.count = 0;
+    for (let index = command.length - 1; index >= 0; index--) {
+      const arg = command[index] as WriteCommand[number];
+      if (typeof arg === "string") this.prependArgument(arg, "latin1");
+      else arg.prependTo(this);
+    }
+    this.prependNumber(STAR, this.count);
+  }
 
-export function writeLineEnd(request: Buffer, at: number): number {
-  request[at] = RETURN;
-  request[at + 1] = LINE_END;
-  return at + 2;
+  prependArgument(text: string, encoding: "latin1" | "base64"): void {
+    const { bytes } = this;
+    const length = encoding === "latin1" ? text.length : Buffer.byteLength(text, encoding);
+    const start = this.prependLineEnd() - length;
+    if (encoding !== "latin1" || length > MAX_LOOPED_LENGTH) bytes.write(text, start, length, encoding);
+    else for (let index = 0; index < length; index++) bytes[start + index] = text.charCodeAt(index);
+    this.finishArgument(length);
+  }
+
+  /** Begins an argument or a line, and returns where its content must end in `bytes`. */
+  prependLineEnd(): number {
+    this.bytes[--this.at] = LINE_END;
+    this.bytes[--this.at] = RETURN;
+    return this.at;
+  }
+
+  /** Call this once the content of an argument is in `bytes`. */
+  finishArgument(length: number): void {
+    this.at -= length;
+    this.count++;
+    this.prependNumber(DOLLAR, length);
+  }
+
+  private prependNumber(sign: number, value: number): void {
+    const { bytes } = this;
+    let at = this.prependLineEnd();
+    let rest = value;
+    do {
+      bytes[--at] = ZERO + (rest % 10);
+      rest = (rest / 10) | 0;
+    } while (rest > 0);
+    bytes[--at] = sign;
+    this.at = at;
+  }
 }

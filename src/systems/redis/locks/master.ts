@@ -240,7 +240,11 @@ function findIdleTimes({ opened, idleTimes }: Pick<Open, "opened" | "idleTimes">
 }
 
 const findReader = (open: Open, db: number): EntryReader =>
-  getOrCreate(open.readers, db, () => new EntryReader(open.opened.deployment.mode === "cluster", findIdleTimes(open, db)));
+  getOrCreate(
+    open.readers,
+    db,
+    () => new EntryReader(open.opened.deployment.mode === "cluster", findIdleTimes(open, db)),
+  );
 
 /** The entries in the order of `wants`, and the ages of those that were read for the first time. */
 async function readEntries(

@@ -2,6 +2,7 @@ import type { ImportInput } from "../../../core/contract/transfer";
 import { type Text, text } from "../../../core/text";
 import { DigestMap } from "../../kit/transfer/digest-map";
 import { badLine } from "../../kit/transfer/lines";
+import { NumberList } from "../../kit/transfer/number-list";
 import type { RedisEditContext } from "../keys/edit-context";
 import { showName } from "../values/byte-text";
 import type { KeyLine } from "./key-line";
@@ -20,6 +21,8 @@ export interface KeyRules {
 
 export interface CheckedKeys extends Pick<KeyRules, "findDatabase"> {
   readonly input: ImportInput;
+  /** See `readKeyLines`. */
+  readonly plainLines: NumberList;
   /** One for each key, in the order of the file. */
   readonly actions: readonly LineAction[];
   readonly plan: KeyPlan;
@@ -37,6 +40,7 @@ export async function checkKeys(
 ): Promise<CheckedKeys> {
   const { signal } = context;
   const [lineNumbers, plan, needs] = [new DigestMap(), new KeyPlan(), new FeatureNeeds()];
+  const plainLines = new NumberList(Uint8Array);
   const actions: LineAction[] = [];
   let action: LineAction;
   const record = (lines: readonly KeyLine[], decided: readonly LineAction[]) => {
@@ -63,7 +67,7 @@ export async function checkKeys(
   // The server works on one page while the next is parsed.
   let deciding: Promise<void> | undefined;
   try {
-    for await (const lines of readKeyLines(input, signal)) {
+    for await (const lines of readKeyLines(input, signal, plainLines)) {
       await deciding;
       deciding = decide(lines.filter(({ isFirst }) => isFirst))
         .then((decided) => record(lines, decided))
@@ -74,5 +78,5 @@ export async function checkKeys(
     await deciding;
   }
   const warnings = [...warnOfTimeSeries(needs.timeSeries), ...(await needs.check(context, input))];
-  return { input, findDatabase, actions, plan, warnings, bytes: needs.bytes, hasTtls: needs.hasTtls };
+  return { input, plainLines, findDatabase, actions, plan, warnings, bytes: needs.bytes, hasTtls: needs.hasTtls };
 }

@@ -54,6 +54,10 @@ export interface KeyLine extends KeyHead {
   readonly stream: StreamState | undefined;
 }
 
+/** An item takes at least three bytes of its line, so those of most lines need not be counted. */
+export const hasMoreItems = (line: KeyLine, max: number): boolean =>
+  line.bytes.length > 3 * max && line.itemCount > max;
+
 /** The line's type for the result of TYPE. */
 export const toLineType = (type: string): LineType =>
   type === "ReJSON-RL" ? "json" : (TYPES[TYPES.indexOf(type as LineType)] ?? "dump");

@@ -1,33 +1,65 @@
 // The fast path of an import. Most lines hold a whole string, hash, list or set, exactly as `formatKeyLine` writes it. Such
-// a *plain* line is checked in its bytes, and its elements go from there into the request, without a string for each.
-// Any other line, and so every invalid one, is left to `parseKeyLine`.
+// a *plain* line is checked by one expression, and its elements go from its bytes into the request, without a string for
+// each. Any other line, and so every invalid one, is left to `parseKeyLine`.
 import { isUtf8 } from "node:buffer";
 import type { InputLine } from "../../../core/contract/transfer";
-import { type LazyArguments, writeLength, writeLineEnd } from "../client/write-command";
-import type { KeyLine, LineType } from "./key-line";
+import type { LazyArguments, RequestWriter } from "../client/write-command";
+import { parseByteJson } from "../values/byte-text";
+import { type KeyLine, type LineType, parseKeyLine } from "./key-line";
 
 const QUOTE = 0x22;
-const COMMA = 0x2c;
-const ZERO = 0x30;
-const OPEN = 0x5b;
 const BACKSLASH = 0x5c;
-const CLOSE = 0x5d;
-const END = 0x7d;
-/** A number with this many digits is a safe integer. */
-const MAX_DIGITS = 15;
-/** An export continues a larger value in further lines. */
+const OPENING_BRACE = 0x7b;
+const CLOSING_BRACE = 0x7d;
+/** An export continues a larger value in further lines. The limit also bounds the stack of the expressions. */
 const MAX_PLAIN_BYTES = 1024 * 1024;
 
-/** The byte that an escape stands for, by its letter. It is 0 for `\u`, which an export rarely has. */
+/** The byte that an escape stands for, by its letter. `\u` is left out, since an export rarely has it. */
 const UNESCAPED = new Uint8Array(256);
 for (const letter of '"\\/bfnrt') UNESCAPED[letter.charCodeAt(0)] = JSON.parse(`"\\${letter}"`).charCodeAt(0);
 
-const TYPES = (["string", "hash", "list", "set"] as const).map((type) => ({ type, field: `,"type":"${type}"` }));
+const CHARACTERS = String.raw`[^"\\\0-\x1f]*`;
+const TEXT = String.raw`"${CHARACTERS}(?:\\["\\/bfnrt]${CHARACTERS})*"`;
+const BASE64_START = '{"base64":';
+/** The last group has no stray bits, as `parseLineBytes` demands. */
+const BASE64 = String.raw`\{"base64":"(?:[A-Za-z\d+/]{4})*(?:[A-Za-z\d+/](?:[AQgw]=|[A-Za-z\d+/][AEIMQUYcgkosw048])=)?"\}`;
+const BYTES = `(?:${TEXT}|${BASE64})`;
+const toList = (element: string): string => String.raw`\[${element}(?:,${element})*\]`;
+
+/** Numbers have at most 15 digits, which are safe. */
+const HEAD = new RegExp(
+  String.raw`^(\{(?:"db":(0|[1-9]\d{0,14}),)?"key":")(${CHARACTERS})","type":"(string|hash|list|set)"(?:,"ttlMs":([1-9]\d{0,14}))?,"value":`,
+);
+
+const toForm = (type: LineType, value: string) => [type, { type, value: new RegExp(`${value}\\}$`, "y") }] as const;
+const FORMS: ReadonlyMap<unknown, { readonly type: LineType; readonly value: RegExp }> = new Map([
+  toForm("string", BYTES),
+  toForm("hash", toList(String.raw`\[${BYTES},${BYTES}\]`)),
+  toForm("list", toList(BYTES)),
+  toForm("set", toList(BYTES)),
+]);
+
 const NONE: readonly never[] = [];
 
-/** Undefined unless the line is plain and valid. */
-export const parsePlainLine = (source: InputLine): PlainLine | undefined =>
-  source.bytes.length <= MAX_PLAIN_BYTES ? new LineScanner(source.bytes).readLine(source.number) : undefined;
+/**
+ * Undefined unless the line is plain and valid.
+ * @param isChecked true if an earlier pass has found that it is, so that only its beginning is parsed
+ */
+export function parsePlainLine({ number, bytes }: InputLine, isChecked = false): PlainLine | undefined {
+  if (bytes.length > MAX_PLAIN_BYTES) return undefined;
+  const json = bytes.toString("latin1");
+  const match = HEAD.exec(json);
+  const form = FORMS.get(match?.[4]);
+  if (!match || !form) return undefined;
+  const { 0: head, 1: beforeKey = "", 2: db, 3: name = "", 5: ttlMs } = match;
+  form.value.lastIndex = head.length;
+  if (!isChecked && !(form.value.test(json) && isUtf8(bytes))) return undefined;
+  // `name` would keep the whole line in memory.
+  const key = bytes.toString("latin1", beforeKey.length, beforeKey.length + name.length);
+  return new PlainLine(number, bytes, toNumber(db), key, form.type, toNumber(ttlMs), head.length);
+}
+
+const toNumber = (digits: string | undefined): number | undefined => (digits === undefined ? undefined : +digits);
 
 export class PlainLine implements KeyLine, LazyArguments {
   readonly isFirst = true;
@@ -37,7 +69,6 @@ export class PlainLine implements KeyLine, LazyArguments {
   readonly entries = NONE;
   readonly stream = undefined;
 
-  /** @param lengths the bytes of each string of the value, after its escapes are resolved */
   constructor(
     readonly number: number,
     readonly bytes: Buffer,
@@ -46,132 +77,65 @@ export class PlainLine implements KeyLine, LazyArguments {
     readonly type: LineType,
     readonly ttlMs: number | undefined,
     private readonly valueStart: number,
-    private readonly lengths: readonly number[],
   ) {}
 
-  get itemCount(): number {
-    return this.lengths.length;
-  }
-
-  /** Parses the value again at each call. */
+  /** Parses the line at each call. */
   get items(): readonly string[] {
-    const { bytes, valueStart } = this;
-    return [JSON.parse(bytes.toString("latin1", valueStart, bytes.length - 1))].flat(2);
+    return parseKeyLine(parseByteJson(this.bytes), this.number, this.bytes, true).items;
   }
 
-  get maxItemBytes(): number {
-    return this.bytes.length - this.valueStart;
-  }
-
-  encodeItems(request: Buffer, start: number): number {
-    const { bytes, lengths } = this;
-    let from = this.valueStart;
-    let to = start;
-    for (const length of lengths) {
-      while (bytes[from++] !== QUOTE);
-      to = writeLength(request, to, length);
-      for (const end = to + length; to < end; to++) {
-        const byte = bytes[from++] as number;
-        request[to] = byte === BACKSLASH ? (UNESCAPED[bytes[from++] as number] as number) : byte;
-      }
-      from++;
-      to = writeLineEnd(request, to);
-    }
-    return to;
-  }
-}
-
-/** Each method moves past what it has recognized. */
-class LineScanner {
-  private at = 0;
-  /** All bytes of strings, combined by OR. */
-  private bits = 0;
-
-  constructor(private readonly bytes: Buffer) {}
-
-  readLine(number: number): PlainLine | undefined {
+  get itemCount(): number {
     const { bytes } = this;
-    const db = this.skip('{"db":') ? this.readInteger() : undefined;
-    if (db === -1 || !this.skip(db === undefined ? '{"key":' : ',"key":')) return undefined;
-    const key = this.readKey();
-    const type = TYPES.find(({ field }) => this.skip(field))?.type;
-    const ttlMs = this.skip(',"ttlMs":') ? this.readInteger() : undefined;
-    if (key === undefined || !type || (ttlMs ?? 1) < 1 || !this.skip(',"value":')) return undefined;
-    const valueStart = this.at;
-    const lengths = type === "string" ? [this.measureString()] : this.measureElements(type === "hash");
-    if (!lengths || lengths.includes(-1) || !this.skipByte(END) || this.at < bytes.length) return undefined;
-    if (this.bits >= 0x80 && !isUtf8(bytes)) return undefined;
-    return new PlainLine(number, bytes, db, key, type, ttlMs, valueStart, lengths);
+    let count = 0;
+    for (let at = this.valueStart; at < bytes.length; at++) {
+      // Bytes in Base64 take two strings.
+      if (bytes[at] === OPENING_BRACE) count--;
+      if (bytes[at] !== QUOTE) continue;
+      count++;
+      for (at++; at < bytes.length && bytes[at] !== QUOTE; at++) if (bytes[at] === BACKSLASH) at++;
+    }
+    return count;
   }
 
-  private readKey(): string | undefined {
-    const start = this.at;
-    const length = this.measureString();
-    if (length < 0) return undefined;
-    const { bytes, at } = this;
-    const hasEscapes = length < at - start - 2;
-    return hasEscapes ? JSON.parse(bytes.toString("latin1", start, at)) : bytes.toString("latin1", start + 1, at - 1);
+  /** An empty string grows most: from three bytes with its comma to six. */
+  get maxEncodedBytes(): number {
+    return 2 * this.bytes.length;
   }
 
-  private measureElements(arePairs: boolean): number[] | undefined {
-    const lengths: number[] = [];
-    if (!this.skipByte(OPEN)) return undefined;
-    do {
-      if (arePairs && !this.skipByte(OPEN)) return undefined;
-      lengths.push(this.measureString());
-      if (!arePairs) continue;
-      if (!this.skipByte(COMMA)) return undefined;
-      lengths.push(this.measureString());
-      if (!this.skipByte(CLOSE)) return undefined;
-    } while (this.skipByte(COMMA));
-    return this.skipByte(CLOSE) ? lengths : undefined;
-  }
-
-  /** The number of bytes that a string stands for, or -1. */
-  private measureString(): number {
-    if (!this.skipByte(QUOTE)) return -1;
-    const { bytes, at: start } = this;
-    let escapes = 0;
-    let bits = 0;
-    for (let at = start, end = bytes.length - 1; at < end; at++) {
-      const byte = bytes[at] as number;
-      bits |= byte;
-      if (byte === QUOTE) {
-        this.at = at + 1;
-        this.bits |= bits;
-        return at - start - escapes;
+  prependTo(request: RequestWriter): void {
+    const { bytes, valueStart } = this;
+    for (let at = bytes.length - 2; at > valueStart; at--) {
+      if (bytes[at] === QUOTE) at = this.prependText(request, at);
+      else if (bytes[at] === CLOSING_BRACE) {
+        const opening = bytes.lastIndexOf(QUOTE, at - 2);
+        request.prependArgument(bytes.toString("latin1", opening + 1, at - 1), "base64");
+        at = opening - BASE64_START.length;
       }
-      if (byte < 0x20) return -1;
-      if (byte !== BACKSLASH) continue;
-      if (!UNESCAPED[bytes[++at] as number]) return -1;
-      escapes++;
     }
-    return -1;
   }
 
-  /** -1 unless it is a safe integer without a sign. */
-  private readInteger(): number {
-    const { bytes, at: start } = this;
-    let value = 0;
-    for (; this.at < bytes.length; this.at++) {
-      const digit = (bytes[this.at] as number) - ZERO;
-      if (digit < 0 || digit > 9) break;
-      value = value * 10 + digit;
+  /** Copies the string that ends at a quote, and returns where it begins. */
+  private prependText(request: RequestWriter, closing: number): number {
+    const { bytes, valueStart } = this;
+    const target = request.bytes;
+    const end = request.prependLineEnd();
+    let to = end;
+    let at = closing - 1;
+    for (; at > valueStart; at--) {
+      const byte = bytes[at] as number;
+      if (bytes[at - 1] !== BACKSLASH) {
+        if (byte === QUOTE) break;
+        target[--to] = byte;
+        continue;
+      }
+      // Of the backslashes before a byte, each pair stands for one, and a remaining one escapes the byte.
+      let backslashes = 1;
+      while (bytes[at - 1 - backslashes] === BACKSLASH) backslashes++;
+      target[--to] = backslashes & 1 ? (UNESCAPED[byte] as number) : byte;
+      for (let pairs = backslashes >> 1; pairs > 0; pairs--) target[--to] = BACKSLASH;
+      at -= backslashes;
     }
-    const digits = this.at - start;
-    return digits === 1 || (digits > 1 && digits <= MAX_DIGITS && bytes[start] !== ZERO) ? value : -1;
-  }
-
-  private skip(text: string): boolean {
-    const { bytes, at } = this;
-    for (let index = 0; index < text.length; index++) if (bytes[at + index] !== text.charCodeAt(index)) return false;
-    this.at += text.length;
-    return true;
-  }
-
-  private skipByte(byte: number): boolean {
-    if (this.bytes[this.at] !== byte) return false;
-    this.at++;
-    return true;
+    request.finishArgument(end - to);
+    return at;
   }
 }

@@ -2,6 +2,7 @@ import { isRecord } from "../../../core/collections/is-record";
 import type { ImportInput, InputLine } from "../../../core/contract/transfer";
 import { size, text } from "../../../core/text";
 import { badLine, parseLine } from "../../kit/transfer/lines";
+import type { NumberList } from "../../kit/transfer/number-list";
 import { MAX_REPLY_BYTES } from "../client/client";
 import { parseByteJson, parseBytes } from "../values/byte-text";
 import { assertJsonValue, type KeyLine, parseKeyLine } from "./key-line";
@@ -9,9 +10,16 @@ import { LineError } from "./line-fields";
 import { parsePlainLine } from "./plain-line";
 import { createEntryCheck, type StreamEntry } from "./stream-line";
 
-/** The valid lines of an input, in pages. Rejects at the first bad one. */
-export async function* readKeyLines(input: ImportInput, signal: AbortSignal): AsyncGenerator<readonly KeyLine[]> {
-  const reader = new KeyLineReader(input);
+/**
+ * The valid lines of an input, in pages. Rejects at the first bad one.
+ * @param plainLines marks the numbers of the plain lines, so that a later pass over this input need not check them again
+ */
+export async function* readKeyLines(
+  input: ImportInput,
+  signal: AbortSignal,
+  plainLines?: NumberList,
+): AsyncGenerator<readonly KeyLine[]> {
+  const reader = new KeyLineReader(input, plainLines);
   for await (const page of input.readLines(signal)) yield page.map((line) => reader.read(line));
   reader.assertEnded();
 }
@@ -24,7 +32,10 @@ class KeyLineReader {
   /** The pieces of a JSON key or a DUMP, which is written with one command. */
   private whole = "";
 
-  constructor(private readonly input: ImportInput) {}
+  constructor(
+    private readonly input: ImportInput,
+    private readonly plainLines: NumberList | undefined,
+  ) {}
 
   read(source: InputLine): KeyLine {
     try {
@@ -41,8 +52,11 @@ class KeyLineReader {
 
   private parse(source: InputLine): KeyLine {
     const { open } = this;
-    const plain = !open && parsePlainLine(source);
-    if (plain) return plain;
+    const plain = !open && parsePlainLine(source, this.plainLines?.get(source.number) === 1);
+    if (plain) {
+      this.plainLines?.set(source.number, 1);
+      return plain;
+    }
     const json = parseByteJson(source.bytes);
     if (!isRecord(json)) {
       // This explains every other reason.

@@ -7,7 +7,7 @@ import { refusalText } from "../client/refusals";
 import type { RedisEditContext } from "../keys/edit-context";
 import { TEMPORARY_MARK } from "../permits/imports";
 import { fromLatin1 } from "../values/entries";
-import type { KeyLine } from "./key-line";
+import { hasMoreItems, type KeyLine } from "./key-line";
 
 export type TargetFeatures = ReturnType<typeof listFeatures>;
 
@@ -61,7 +61,7 @@ export class FeatureNeeds {
 
   add(line: KeyLine): void {
     this.bytes += line.bytes.length;
-    if (UNPACKED_TYPES.has(line.type) && line.itemCount > MAX_PACKED_STRINGS)
+    if (UNPACKED_TYPES.has(line.type) && hasMoreItems(line, MAX_PACKED_STRINGS))
       this.bytes += line.itemCount * STRING_OVERHEAD;
     this.hasTtls ||= line.ttlMs !== undefined || line.fieldTtls !== undefined;
     this.fieldTtls += line.fieldTtls?.size ?? 0;

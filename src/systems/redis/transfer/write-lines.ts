@@ -2,7 +2,7 @@ import type { RedisEditContext } from "../keys/edit-context";
 import { ADDITIONS } from "../permits/imports";
 import type { CheckedKeys } from "./check-keys";
 import { loadCreationScript } from "./creation-script";
-import type { KeyLine } from "./key-line";
+import { hasMoreItems, type KeyLine } from "./key-line";
 import { formatTimeLeft, type KeyDraft, type KeyWrite, type KeyWriter } from "./key-writer";
 import { PlainLine } from "./plain-line";
 import { readKeyLines } from "./read-key-lines";
@@ -13,7 +13,9 @@ import { listFeatures, type TargetFeatures } from "./target-features";
 const MAX_ARGUMENTS = 2_000;
 
 /** The keys of a file, and what to do with each. */
-export interface LinesToWrite extends Pick<CheckedKeys, "input" | "findDatabase"> {
+export interface LinesToWrite
+  extends Pick<CheckedKeys, "input" | "findDatabase">,
+    Partial<Pick<CheckedKeys, "plainLines">> {
   readonly actions: { at(index: number): string | undefined };
   /** Changes the write of the key at a position, for example its name. */
   adapt?(write: KeyWrite, index: number): KeyWrite;
@@ -54,7 +56,7 @@ export async function writeLines(
       beginDraft(write).add(line);
     });
 
-  for await (const lines of readKeyLines(keys.input, signal)) {
+  for await (const lines of readKeyLines(keys.input, signal, keys.plainLines)) {
     now = Date.now();
     for (const line of lines) {
       if (line.isFirst) builder = undefined;
@@ -74,8 +76,10 @@ export async function writeLines(
 }
 
 /** The command that writes all of a collection, if one suffices. */
-const findOnlyAddition = ({ type, more, fieldTtls, itemCount }: KeyLine): string | undefined =>
-  more || fieldTtls || itemCount > MAX_ARGUMENTS ? undefined : ADDITIONS[type as keyof typeof ADDITIONS];
+function findOnlyAddition(line: KeyLine): string | undefined {
+  const isSimple = !line.more && !line.fieldTtls && !hasMoreItems(line, MAX_ARGUMENTS);
+  return isSimple ? ADDITIONS[line.type as keyof typeof ADDITIONS] : undefined;
+}
 
 /** Turns the lines of one key into commands for its draft. */
 class ValueBuilder {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import * as fc from "fast-check";
 import type { ImportInput } from "../../../../src/core/contract/transfer";
 import { computeSlot } from "../../../../src/systems/redis/client/cluster";
-import { allowImports } from "../../../../src/systems/redis/permits/imports";
+import { allowImports, CREATION_SCRIPT, CREATION_SHA } from "../../../../src/systems/redis/permits/imports";
 import { readKeyLines } from "../../../../src/systems/redis/transfer/read-key-lines";
 import { createTemporaryNames } from "../../../../src/systems/redis/transfer/temporary-names";
 import { formatBytes, parseByteJson, parseBytes } from "../../../../src/systems/redis/values/byte-text";
@@ -93,11 +93,16 @@ describe("the names in an import", () => {
     allowImports([
       ["HSET", name, "f", "v"],
       ["RENAME", name, "k"],
+      ["SCRIPT", "LOAD", CREATION_SCRIPT],
+      ["EVALSHA", CREATION_SHA, "1", "k", "", "HSET", "f", "v"],
     ]);
     for (const command of [
       ["HSET", "k", name, "v"],
       ["RENAME", "k", name],
       ["FLUSHALL", name],
+      ["SCRIPT", "LOAD", "return 1"],
+      ["EVALSHA", "0".repeat(40), "1", name, "", "HSET", "f", "v"],
+      ["EVALSHA", CREATION_SHA, "1", "k", "", "DEL", "other"],
     ] as const)
       assert.throws(() => allowImports([command]), { code: "forbidden" });
   });

@@ -82,6 +82,19 @@ describe("keys that move between Redis 7, Redis 8, Valkey and a cluster", () => 
     assert.deepEqual([await owner.get("{b}list"), await next.keys("*")], ["old", ["{b}string"]]);
   });
 
+  it("follow a slot that moves if they are new collections", async () => {
+    await seven.multi().hset("{b}hash", "f", 'a"b').rpush("{b}list", "new").exec();
+    const [owner, next] = nodes as [Redis, Redis];
+    const slot = await owner.cluster("KEYSLOT", "b");
+    const plan = await planMove("seven", "cluster");
+    await next.cluster("SETSLOT", slot, "IMPORTING", await owner.cluster("MYID"));
+    await owner.cluster("SETSLOT", slot, "MIGRATING", await next.cluster("MYID"));
+    const report = await apply(plan);
+    const [, [, value] = []] = (await next.pipeline().asking().hget("{b}hash", "f").exec()) ?? [];
+    for (const node of [owner, next]) await node.cluster("SETSLOT", slot, "STABLE");
+    assert.deepEqual([report, value, await next.dbsize()], ["2 keys were added.", 'a"b', 2]);
+  });
+
   it("keep the TTLs of fields, or say that they cannot", async () => {
     for (const [key, length] of Object.entries({ small: 3, large: 1_200 })) {
       await eight.hset(key, ...Array.from({ length }, (_, field) => [field, "v"]).flat());

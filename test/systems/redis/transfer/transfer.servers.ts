@@ -8,6 +8,8 @@ import { compileFilter } from "../../../../src/features/search/filter";
 import { namespaceAt } from "../../../../src/systems/kit/names/name-address";
 import { CutProxy } from "../../../support/cut-proxy";
 import { planned, told } from "../../../support/editor";
+import { NEVER } from "../../../support/session";
+import { countCalls } from "../count-calls";
 import { type OwnServer, ownServer, writer } from "../own-server";
 import { takeSnapshot } from "./snapshot";
 import { apply, at, Transfers, toLines } from "./transfers";
@@ -19,6 +21,7 @@ const REPLACE = { replace: true };
 
 const string = (key: string, value = "new") => ({ key, type: "string", value });
 const list = (key: string, more?: boolean) => ({ key, type: "list", more, value: ["new"] });
+const hash = (key: string, ttlMs?: number) => ({ key, type: "hash", ttlMs, value: [["f", "new"]] });
 const parse = (content: string) =>
   content
     .trim()
@@ -171,6 +174,59 @@ describe("moving Redis keys", () => {
       );
     });
 
+    it("creates each small collection with one script, and no temporary key", async () => {
+      const ranks = { key: "z", type: "zset", value: [["a", 1.5]] };
+      const long = { ...list("long"), value: Array.from({ length: 9_000 }, String) };
+      const plan = await transfers.plan(
+        DB,
+        toLines(hash("a"), hash("b", DAY_MS), list("c"), ranks, hash("taken"), long),
+      );
+      await client.hset("taken", "other", "old");
+      const { evalsha, renamenx } = await countCalls(client, async () =>
+        assert.equal(await apply(plan), "5 keys were added. 1 existing key was skipped."),
+      );
+      assert.deepEqual([evalsha, renamenx, await client.llen("long")], [5, 1, 9_000]);
+      await client.del("long");
+      assert.deepEqual(await takeSnapshot(client), {
+        a: { type: "hash", days: null, value: [["f", "new"]] },
+        b: { type: "hash", days: 1, value: [["f", "new"]] },
+        c: { type: "list", days: null, value: ["new"] },
+        z: { type: "zset", days: null, value: [["a", 1.5]] },
+        taken: { type: "hash", days: null, value: [["other", "old"]] },
+      });
+    });
+
+    it("goes on if the server loses the script", async () => {
+      const plan = await transfers.plan(DB, toLines(...Array.from({ length: 5_000 }, (_, key) => hash(`${key}`))));
+      const { evalsha = 0, renamenx = 0 } = await countCalls(client, async () => {
+        const outcome = await plan.apply(() => void client.script("FLUSH"), NEVER);
+        assert.deepEqual(told(outcome), ["5,000 keys were added."]);
+      });
+      assert.deepEqual([evalsha > 0, renamenx > 0, await client.dbsize()], [true, true, 5_000]);
+    });
+
+    it("adds no collection to a full server, with or without a TTL", async () => {
+      const plan = await transfers.plan(DB, toLines(hash("a", DAY_MS), hash("b")));
+      await client.config("SET", "maxmemory-policy", "noeviction");
+      await client.config("SET", "maxmemory", "1");
+      assert.match(await apply(plan), /^2 keys were not changed.*no memory left/);
+      assert.equal(await client.dbsize(), 0);
+    });
+
+    it("leaves a new collection whole or absent, wherever the connection is cut", () =>
+      proxy.atEachStep((arm) =>
+        throughProxy(async (own) => {
+          await client.flushall();
+          const plan = await own.plan(DB, toLines(hash("a", DAY_MS)));
+          arm();
+          const report = await apply(plan).catch(() => "");
+          const keys = await takeSnapshot(client);
+          if (!keys.a) return assert.deepEqual([keys, report.includes("added")], [{}, false]);
+          assert.deepEqual(keys, { a: { type: "hash", days: 1, value: [["f", "new"]] } });
+          assert.match(report, /1 key was added|may have been changed/);
+        }),
+      ));
+
     it("refuses a key that occurs twice", () =>
       assert.rejects(transfers.plan(DB, toLines(string("a"), string("b"), list("a"))), /Line 3 .* already in line 1/));
 
@@ -266,6 +322,21 @@ describe("moving Redis keys", () => {
         [line.key, last.gaps],
         ["app:a", ["1 key was skipped. Your user is not authorized to access them."]],
       );
+    });
+
+    it("adds collections without scripts, and none without its TTL", async () => {
+      const content = toLines(hash("a", DAY_MS));
+      for (const rule of ["-@scripting", "-evalsha", "-set", "-exists"]) {
+        await restrict("~*", rule);
+        assert.equal(await transfers.import(OWN, content), "1 key was added.", rule);
+        assert.deepEqual(await takeSnapshot(client), { a: { type: "hash", days: 1, value: [["f", "new"]] } });
+        await client.flushall();
+      }
+      for (const command of ["hset", "pexpire"]) {
+        await restrict("~*", `-${command}`);
+        assert.match(await transfers.import(OWN, content), new RegExp(`^The key a was not changed.*${command}`));
+        assert.equal(await client.dbsize(), 0);
+      }
     });
 
     it("loses no value to a command that is denied", async () => {
