@@ -47,8 +47,8 @@ describe("the commands that a question costs Redis", () => {
     for (const [at, many] of (await countBoth()).entries()) {
       const { all = 0, llen } = few[at] ?? {};
       assert.equal(many.llen, llen);
-      // The scan confirms each queue that it finds, with four commands.
-      assert.ok(Number(many.all) <= all + 4 * 40, `${all} and ${many.all}`);
+      // The scan confirms each queue with four commands, and lag asks for the groups of its stream of events.
+      assert.ok(Number(many.all) <= all + 6 * 40, `${all} and ${many.all}`);
     }
   });
 

@@ -1,5 +1,5 @@
 // The fast path of an import. Most lines hold a whole string, hash, list or set, exactly as `formatKeyLine` writes it. Such
-// a *plain* line is checked by one expression, and its elements go from its bytes into the request, without a string for
+// a *plain* line has its value checked by one expression, and its elements go from its bytes into the request, without a string for
 // each. Any other line, and so every invalid one, is left to `parseKeyLine`.
 import { isUtf8 } from "node:buffer";
 import type { InputLine } from "../../../core/contract/transfer";
@@ -7,12 +7,16 @@ import type { LazyArguments, RequestWriter } from "../client/write-command";
 import { parseByteJson } from "../values/byte-text";
 import { type KeyLine, type LineType, parseKeyLine } from "./key-line";
 
+const SPACE = 0x20;
 const QUOTE = 0x22;
+const ZERO = 0x30;
 const BACKSLASH = 0x5c;
 const OPENING_BRACE = 0x7b;
 const CLOSING_BRACE = 0x7d;
 /** An export continues a larger value in further lines. The limit also bounds the stack of the expressions. */
 const MAX_PLAIN_BYTES = 1024 * 1024;
+/** The value of a longer line of the type string is copied faster by `JSON.parse`. */
+const MAX_LOOPED_STRING_BYTES = 192;
 
 /** The byte that an escape stands for, by its letter. `\u` is left out, since an export rarely has it. */
 const UNESCAPED = new Uint8Array(256);
@@ -21,23 +25,26 @@ for (const letter of '"\\/bfnrt') UNESCAPED[letter.charCodeAt(0)] = JSON.parse(`
 const CHARACTERS = String.raw`[^"\\\0-\x1f]*`;
 const TEXT = String.raw`"${CHARACTERS}(?:\\["\\/bfnrt]${CHARACTERS})*"`;
 const BASE64_START = '{"base64":';
-/** The last group has no stray bits, as `parseLineBytes` demands. */
-const BASE64 = String.raw`\{"base64":"(?:[A-Za-z\d+/]{4})*(?:[A-Za-z\d+/](?:[AQgw]=|[A-Za-z\d+/][AEIMQUYcgkosw048])=)?"\}`;
+const DIGIT = "[A-Za-z0-9+/]";
+/** The last group has no stray bits, as `parseLineBytes` demands. With `{4}`, the loop would be several times slower. */
+const BASE64 = String.raw`\{"base64":"(?:${DIGIT.repeat(4)})*(?:${DIGIT}(?:[AQgw]=|${DIGIT}[AEIMQUYcgkosw048])=)?"\}`;
 const BYTES = `(?:${TEXT}|${BASE64})`;
 const toList = (element: string): string => String.raw`\[${element}(?:,${element})*\]`;
 
-/** Numbers have at most 15 digits, which are safe. */
-const HEAD = new RegExp(
-  String.raw`^(\{(?:"db":(0|[1-9]\d{0,14}),)?"key":")(${CHARACTERS})","type":"(string|hash|list|set)"(?:,"ttlMs":([1-9]\d{0,14}))?,"value":`,
-);
+const toForm = (type: LineType, value: string) => ({
+  type,
+  /** What follows the key. */
+  field: `","type":"${type}"`,
+  /** The rest of the line after the name of the value. */
+  value: new RegExp(`^${value}\\}$`),
+});
 
-const toForm = (type: LineType, value: string) => [type, { type, value: new RegExp(`${value}\\}$`, "y") }] as const;
-const FORMS: ReadonlyMap<unknown, { readonly type: LineType; readonly value: RegExp }> = new Map([
+const FORMS = [
   toForm("string", BYTES),
   toForm("hash", toList(String.raw`\[${BYTES},${BYTES}\]`)),
   toForm("list", toList(BYTES)),
   toForm("set", toList(BYTES)),
-]);
+];
 
 const NONE: readonly never[] = [];
 
@@ -47,19 +54,49 @@ const NONE: readonly never[] = [];
  */
 export function parsePlainLine({ number, bytes }: InputLine, isChecked = false): PlainLine | undefined {
   if (bytes.length > MAX_PLAIN_BYTES) return undefined;
-  const json = bytes.toString("latin1");
-  const match = HEAD.exec(json);
-  const form = FORMS.get(match?.[4]);
-  if (!match || !form) return undefined;
-  const { 0: head, 1: beforeKey = "", 2: db, 3: name = "", 5: ttlMs } = match;
-  form.value.lastIndex = head.length;
-  if (!isChecked && !(form.value.test(json) && isUtf8(bytes))) return undefined;
-  // `name` would keep the whole line in memory.
-  const key = bytes.toString("latin1", beforeKey.length, beforeKey.length + name.length);
-  return new PlainLine(number, bytes, toNumber(db), key, form.type, toNumber(ttlMs), head.length);
+  const head = new HeadReader(bytes);
+  const db = head.skip('{"db":') ? head.readInteger() : undefined;
+  if (db === -1 || !head.skip(db === undefined ? '{"key":"' : ',"key":"')) return undefined;
+  const key = head.readCharacters();
+  const form = FORMS.find(({ field }) => head.skip(field));
+  const ttlMs = head.skip(',"ttlMs":') ? head.readInteger() : undefined;
+  if (!form || (ttlMs ?? 1) < 1 || !head.skip(',"value":')) return undefined;
+  if (!isChecked && !(form.value.test(bytes.toString("latin1", head.at)) && isUtf8(bytes))) return undefined;
+  return new PlainLine(number, bytes, db, key, form.type, ttlMs, head.at);
 }
 
-const toNumber = (digits: string | undefined): number | undefined => (digits === undefined ? undefined : +digits);
+/** Reads the fields before the value. The groups of an expression would take three times as long. */
+class HeadReader {
+  at = 0;
+
+  constructor(private readonly bytes: Buffer) {}
+
+  skip(text: string): boolean {
+    const { bytes, at } = this;
+    for (let index = 0; index < text.length; index++) if (bytes[at + index] !== text.charCodeAt(index)) return false;
+    this.at += text.length;
+    return true;
+  }
+
+  /** Stops before a quote, an escape or a control character. */
+  readCharacters(): string {
+    const { bytes, at: start } = this;
+    let end = start;
+    for (let byte = bytes[end] ?? 0; byte >= SPACE && byte !== QUOTE && byte !== BACKSLASH;) byte = bytes[++end] ?? 0;
+    this.at = end;
+    return bytes.toString("latin1", start, end);
+  }
+
+  /** -1 unless it is a safe integer without a sign. */
+  readInteger(): number {
+    const { bytes, at: start } = this;
+    let value = 0;
+    for (let byte = bytes[start] ?? 0; byte >= ZERO && byte <= ZERO + 9; byte = bytes[++this.at] ?? 0)
+      value = value * 10 + (byte - ZERO);
+    const isValid = this.at === start + 1 || (this.at > start && bytes[start] !== ZERO);
+    return isValid && Number.isSafeInteger(value) ? value : -1;
+  }
+}
 
 export class PlainLine implements KeyLine, LazyArguments {
   readonly isFirst = true;
@@ -104,6 +141,10 @@ export class PlainLine implements KeyLine, LazyArguments {
 
   prependTo(request: RequestWriter): void {
     const { bytes, valueStart } = this;
+    if (bytes.length > MAX_LOOPED_STRING_BYTES && bytes[valueStart] === QUOTE) {
+      request.prependArgument(JSON.parse(bytes.toString("latin1", valueStart, bytes.length - 1)), "latin1");
+      return;
+    }
     for (let at = bytes.length - 2; at > valueStart; at--) {
       if (bytes[at] === QUOTE) at = this.prependText(request, at);
       else if (bytes[at] === CLOSING_BRACE) {
@@ -123,17 +164,19 @@ export class PlainLine implements KeyLine, LazyArguments {
     let at = closing - 1;
     for (; at > valueStart; at--) {
       const byte = bytes[at] as number;
-      if (bytes[at - 1] !== BACKSLASH) {
-        if (byte === QUOTE) break;
+      if (byte !== BACKSLASH && byte !== QUOTE) {
         target[--to] = byte;
         continue;
       }
-      // Of the backslashes before a byte, each pair stands for one, and a remaining one escapes the byte.
-      let backslashes = 1;
-      while (bytes[at - 1 - backslashes] === BACKSLASH) backslashes++;
-      target[--to] = backslashes & 1 ? (UNESCAPED[byte] as number) : byte;
+      let first = at;
+      while (bytes[first - 1] === BACKSLASH) first--;
+      if (byte === QUOTE && first === at) break;
+      // An odd number of backslashes escapes the byte that follows them. Each pair stands for one backslash.
+      const backslashes = at - first + (byte === QUOTE ? 0 : 1);
+      if (byte === QUOTE) target[--to] = QUOTE;
+      else if (backslashes & 1) target[to] = UNESCAPED[target[to] as number] as number;
       for (let pairs = backslashes >> 1; pairs > 0; pairs--) target[--to] = BACKSLASH;
-      at -= backslashes;
+      at = first;
     }
     request.finishArgument(end - to);
     return at;
