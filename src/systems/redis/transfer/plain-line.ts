@@ -65,7 +65,7 @@ export function parsePlainLine({ number, bytes }: InputLine, isChecked = false):
   return new PlainLine(number, bytes, db, key, form.type, ttlMs, head.at);
 }
 
-/** Reads the fields before the value. The groups of an expression would take three times as long. */
+/** Reads the fields before the value. The groups of an expression would take twice as long. */
 class HeadReader {
   at = 0;
 

@@ -206,10 +206,10 @@ describe("moving Redis keys", () => {
     });
 
     it("adds no collection to a full server, with or without a TTL", async () => {
-      const plan = await transfers.plan(DB, toLines(hash("a", DAY_MS), hash("b")));
       await client.config("SET", "maxmemory-policy", "noeviction");
       await client.config("SET", "maxmemory", "1");
-      assert.match(await apply(plan), /^2 keys were not changed.*no memory left/);
+      for (const line of [hash("a", DAY_MS), hash("a")])
+        assert.match(await transfers.import(DB, toLines(line)), /^The key a was not changed.*no memory left/);
       assert.equal(await client.dbsize(), 0);
     });
 
