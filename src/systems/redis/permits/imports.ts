@@ -1,4 +1,3 @@
-import { hash } from "node:crypto";
 import { assertAllowed, type Command, type Permit } from "../allowed";
 import { countNameWords } from "../commands/table";
 
@@ -53,7 +52,8 @@ redis.call(ARGV[2], key, unpack(ARGV, 3))
 if ttl ~= '' then redis.call('PEXPIRE', key, ttl) end
 return 1`;
 
-export const CREATION_SHA = hash("sha1", CREATION_SCRIPT);
+/** The SHA-1 of `CREATION_SCRIPT`. This file is loaded at the start, and so does without `node:crypto`. */
+export const CREATION_SHA = "ef4ca58090d8bbca79f4ef94bfd94dded0da16c4";
 
 const ADDITION_NAMES: readonly string[] = Object.values(ADDITIONS);
 

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { hash } from "node:crypto";
 import * as fc from "fast-check";
 import type { ImportInput } from "../../../../src/core/contract/transfer";
 import { computeSlot } from "../../../../src/systems/redis/client/cluster";
@@ -94,7 +95,7 @@ describe("the names in an import", () => {
       ["HSET", name, "f", "v"],
       ["RENAME", name, "k"],
       ["SCRIPT", "LOAD", CREATION_SCRIPT],
-      ["EVALSHA", CREATION_SHA, "1", "k", "", "HSET", "f", "v"],
+      ["EVALSHA", hash("sha1", CREATION_SCRIPT), "1", "k", "", "HSET", "f", "v"],
     ]);
     for (const command of [
       ["HSET", "k", name, "v"],
