@@ -56,11 +56,11 @@ describe("the plain lines of Redis keys", () => {
       { numRuns: 500 },
     ));
 
-  it("mean what the JSON parser makes of them, also after any damage", () => {
+  it("mean what the JSON parser makes of them, also after any damage", async () => {
     const byte = fc.oneof(fc.constantFrom(...Buffer.from('"\\[]{},:=0AB\t')), fc.nat(255));
     const damage = fc.tuple(fc.nat(), fc.nat(1), fc.array(byte, { maxLength: 2 }));
     let accepted = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(lines, fc.array(damage, { minLength: 20, maxLength: 20 }), (line, damages) => {
         for (const [position, removed, added] of damages) {
           const at = position % (line.bytes.length + 1);
