@@ -19,7 +19,7 @@ import { type Change, type Contest, describeContests, PROFILE, type Target } fro
 
 /** The commands that change a key of the user. An import writes its temporary keys first. */
 const WRITE =
-  /\r\n(?:EXEC|EVAL|DELIFEQ|PUBLISH|XACK|XCLAIM|XGROUP|XADD|RPUSHX|RENAME|RENAMENX)\r\n|\r\n(?:SET|DEL|UNLINK|PEXPIRE|PERSIST)\r\n\$\d+\r\n[^:\r]+\r\n/;
+  /\r\n(?:EXEC|EVAL|EVALSHA|DELIFEQ|PUBLISH|XACK|XCLAIM|XGROUP|XADD|RPUSHX|RENAME|RENAMENX)\r\n|\r\n(?:SET|DEL|UNLINK|PEXPIRE|PERSIST)\r\n\$\d+\r\n[^:\r]+\r\n/;
 const DATABASE = child(root(PROFILE, "redis"), "0");
 const HOUR_S = 3_600;
 const OF_STRINGS = ["sameLength", "beyond4KB", "recreated"] as const;

@@ -187,7 +187,7 @@ export const ALLOWED_REQUESTS: readonly AllowedRequests[] = [
   { when: `in a transaction of an edit, about a watched key ${MAY_EDIT}`, names: EDITS_IN_TRANSACTIONS },
   { when: `in an import, a restore or an undo ${MAY_EDIT}`, names: KEY_WRITES },
   { when: `in an import, a restore or an undo, about a temporary key ${MAY_EDIT}`, names: TEMPORARY_WRITES },
-  { when: `in an import, a restore or an undo, with a fixed script ${MAY_EDIT}`, names: ["EVALSHA", "SCRIPT LOAD"] },
+  { when: `in an import or a restore, with a fixed script ${MAY_EDIT}`, names: ["EVALSHA", "SCRIPT LOAD"] },
   {
     when: `in the plan of an edit by a named user, in a transaction that is discarded ${MAY_EDIT}`,
     names: ["MULTI", "{the writes of its undo, about a temporary key}", "DISCARD"],

@@ -45,7 +45,7 @@ export async function draftImport(
     warnings: keys.warnings,
     notes: keys.hasTtls ? [ttlRule] : [],
     isCopy: options.copiedFrom !== undefined,
-    feed: (applying, writer, flush) => writeLines(applying, keys, writer, flush, ttlsFrom),
+    feed: (applying, writer, flush) => writeLines(applying, { ...keys, triesScript: true }, writer, flush, ttlsFrom),
   });
 }
 

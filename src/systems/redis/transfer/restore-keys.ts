@@ -104,5 +104,5 @@ async function writeKeys(
     );
     await hasRoom();
   }
-  await writeLines(context, { input: saved, findDatabase, actions }, writer, flush);
+  await writeLines(context, { input: saved, findDatabase, actions, triesScript: true }, writer, flush);
 }

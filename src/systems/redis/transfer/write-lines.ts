@@ -17,6 +17,8 @@ export interface LinesToWrite
   extends Pick<CheckedKeys, "input" | "findDatabase">,
     Partial<Pick<CheckedKeys, "plainLines">> {
   readonly actions: { at(index: number): string | undefined };
+  /** True to try `CREATION_SCRIPT`. An undo does not, since the plan of its edit has told the user what a draft needs. */
+  readonly triesScript?: boolean;
   /** Changes the write of the key at a position, for example its name. */
   adapt?(write: KeyWrite, index: number): KeyWrite;
 }
@@ -33,7 +35,7 @@ export async function writeLines(
   let index = 0;
   let builder: ValueBuilder | undefined;
   /** Undefined until a key needs the script. */
-  let hasScript: boolean | undefined;
+  let hasScript: boolean | undefined = keys.triesScript ? undefined : false;
   let now = 0;
 
   /** Undefined for a key that is not written. */
