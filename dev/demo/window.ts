@@ -5,7 +5,7 @@ import { onPath } from "../../scripts/programs.mjs";
 import { errorMessage } from "../../src/core/failure";
 import { hasAllServers } from "../servers/cluster";
 import { DATA, REPOSITORY } from "../servers/folders";
-import { chosenPort, portProblem } from "../servers/ports";
+import { chosenPort, portProblem, preferFree } from "../servers/ports";
 import { running, signalGroup, stop } from "../servers/process";
 import type { Servers } from "../servers/shared";
 import { installWorkbench } from "../workbench/install";
@@ -69,6 +69,7 @@ function browserWindow(): Window {
   return {
     async problem() {
       await endServer();
+      if (!process.env[PORT.variable]) return undefined;
       return portProblem("VS Code in the browser", chosenPort(PORT), PORT.variable);
     },
     async prepare(signal, progress) {
@@ -82,7 +83,7 @@ function browserWindow(): Window {
       if (problem) progress(problem);
       const began = Date.now();
       const log = (line: string) => progress(`VS Code: ${line}`);
-      const port = chosenPort(PORT);
+      const port = process.env[PORT.variable] ? chosenPort(PORT) : await preferFree(PORT.port);
       const extensions = { extension: REPOSITORY, companion: FIRST_LOOK };
       opening = startWorkbench({ dir: BROWSER, port, ...extensions, folder: WORKSPACE, log });
       const { url } = await opening;
