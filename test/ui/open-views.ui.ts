@@ -189,6 +189,37 @@ describe("what is open follows", () => {
     await closeAll();
   });
 
+  it("leaves the cursor in a renamed key", async () => {
+    await client.set("following:one", "typed");
+    await goTo("following:one");
+    await workbench.editorText("typed");
+    await workbench.clickEditor();
+    await workbench.runCommand("Redis: Rename Key…");
+    await workbench.quickInput.answer("following:text");
+    await workbench.dialog("Rename");
+    await hasTabs("text");
+    await workbench.page.locator(".editor-instance .monaco-editor.focused").waitFor();
+    await closeAll();
+  });
+
+  it("says that a file with unsaved text was deleted, until Undo brings it back", async () => {
+    await goTo(`/${TOP}/moved.txt`);
+    await workbench.editorText("on the road");
+    await workbench.clickEditor();
+    await workbench.page.keyboard.insertText("unsaved ");
+    await workbench.runCommand("HDFS: Delete File or Directory…");
+    await workbench.quickInput.pick("To the trash");
+    await workbench.dialog("Move to Trash");
+    const lens = workbench.page.locator(".codelens-decoration", { hasText: "No longer on the server" });
+    await lens.waitFor();
+    await workbench.picture("deleted-unsaved");
+    await workbench.dismiss("trash", "Undo");
+    await lens.waitFor({ state: "hidden" });
+    await workbench.editorText("unsaved ");
+    await workbench.runCommand("View: Revert and Close Editor");
+    await hasTabs();
+  });
+
   it("says that a data file was deleted", async () => {
     await goTo(`/${TOP}/moved.parquet`);
     await showsTable();

@@ -18,7 +18,7 @@ interface CachedPart {
   readonly isExpired?: boolean;
   /** true: the server has another revision, or has deleted the document */
   readonly isOutdated?: boolean;
-  /** true: the last poll did not find the document */
+  /** true: the last look did not find the document */
   readonly isDeleted?: boolean;
   /** when these bytes were first read: the modification time for VS Code */
   readonly since: number;
@@ -69,7 +69,7 @@ export class DocumentCache {
     const update = (change: Partial<CachedPart>) =>
       this.known.get(key) === before && this.known.set(key, { ...before, ...change });
     const status = await this.sessions.readStatus(addressOfUri(uri), signal).catch((error: unknown) => {
-      if (hasCode(error, "notFound")) update({ isOutdated: true });
+      if (hasCode(error, "notFound")) update({ isOutdated: true, isDeleted: true });
       throw error;
     });
     const isCurrent = status?.revision === before.part.revision;
@@ -123,6 +123,20 @@ export class DocumentCache {
       if (address && isMeant(address) && !dirty.has(key)) this.refresh(uri);
     }
     this.refreshed.fire(isMeant);
+  }
+
+  /** Notes which open documents an edit has deleted or brought back. Those with unsaved text are not read again. */
+  async checkExistence(isMeant: (address: Address) => boolean): Promise<void> {
+    const check = async (uri: Uri) => {
+      const address = addressFromUriParts(uri);
+      if (!address || !isMeant(address)) return;
+      const node = await this.sessions.find(address, new AbortController().signal);
+      const reading = this.known.get(uri.toString());
+      if (reading && !node !== Boolean(reading.isDeleted))
+        this.known.set(uri.toString(), { ...reading, isDeleted: !node });
+    };
+    // A document whose server fails keeps what is known about it.
+    await Promise.allSettled(openSources().map(check));
   }
 
   /** VS Code does not read a document again when it is opened a second time. */

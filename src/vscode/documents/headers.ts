@@ -50,7 +50,7 @@ export class DocumentHeaders implements Disposable {
   /** The link that reads a document again after the server has changed it. */
   listUpdate(uri: Uri): readonly Command[] {
     const source = sourceUri(uri);
-    if (!source || !this.documents.isOutdated(source)) return [];
+    if (!source || !this.documents.isOutdated(source) || this.documents.isDeleted(source)) return [];
     const title = `$(refresh) ${l10n.t("Changed on the server. Refresh")}`;
     return [{ title, command: "clusterObserver.refreshDocument", arguments: [uri] }];
   }

@@ -1,5 +1,5 @@
 import { EventEmitter, l10n, window, workspace } from "vscode";
-import { type Address, root } from "../../core/address";
+import { type Address, containsAddress, root } from "../../core/address";
 import { noteConnection } from "../../core/address-mapping";
 import type {
   Answers,
@@ -13,6 +13,7 @@ import type {
   WrittenRecord,
 } from "../../core/contract/edit";
 import { cancelled } from "../../core/deadline";
+import { findDestination } from "../../core/edits/departures";
 import { CREATE_TOPIC, findMissingTopic } from "../../core/edits/missing-topic";
 import { hasCode, isFailure } from "../../core/failure";
 import { inEnglish, type Text, text } from "../../core/text";
@@ -25,6 +26,7 @@ import {
   requireEditable,
 } from "../../observer/edits/plan-edit";
 import { findSystem } from "../../systems/index";
+import { findShownPlace, isInTree } from "../command-kit/current-place";
 import { localize } from "../localize";
 import { type Action, offerWith, report } from "../notifications";
 import type { Services } from "../services";
@@ -394,13 +396,18 @@ export class EditRunner {
     const { documents, log } = this.services;
     const sidebar = this.getSidebar();
     const shown = sidebar.tree.showEdited(changed);
+    // Whoever renames what they are typing in goes on typing.
+    const place = isInTree() ? undefined : findShownPlace();
+    const takesFocus = !(place && departures && findDestination(departures, place));
     if (departures) this.departed.fire(departures);
     for (const address of changed) documents.refresh(toUri(address));
+    void documents.checkExistence((address) => changed.some((place) => containsAddress(place, address)));
     if (departures) followDepartures(documents, departures).catch((error: unknown) => report(error, log));
     this.edited.fire(changed);
     if (appended) this.wrote.fire(appended.map(({ address }) => address));
     // A failure to reveal the new row is not a failure of the edit.
-    if (reveal) void shown.then(() => sidebar.revealWritten(reveal, new AbortController().signal)).catch(() => {});
+    if (reveal)
+      void shown.then(() => sidebar.revealWritten(reveal, new AbortController().signal, takesFocus)).catch(() => {});
   }
 }
 

@@ -44,8 +44,8 @@ async function moveTab(documents: DocumentCache, tab: Tab, input: TabInputText |
     await commands.executeCommand("vscode.openWith", to, input.viewType, options);
   } else await commands.executeCommand("vscode.open", to, options);
   if (unsaved) await moveText(unsaved, to, { group, isActive });
-  // A preview has been replaced by now.
-  else if (!isPreview) await window.tabGroups.close(tab, true);
+  // A preview has been replaced by now. The next editor gets the focus only if this one had it.
+  else if (!isPreview) await window.tabGroups.close(tab, false);
 }
 
 async function moveText(

@@ -179,15 +179,16 @@ export class Sidebar implements Disposable {
   }
 
   /** Reveals the row of an address and expands its parents. Rejects with a `Failure` if nothing is there. */
-  async reveal(address: Address, signal: AbortSignal): Promise<Row> {
+  async reveal(address: Address, signal: AbortSignal, focus = true): Promise<Row> {
     const row = await this.tree.locate(address, signal);
-    await this.tree.withoutRepaint(() => this.view.reveal(row, { select: true, focus: true, expand: false }));
+    await this.tree.withoutRepaint(() => this.view.reveal(row, { select: true, focus, expand: false }));
     return row;
   }
 
   /** Reveals what an edit has written, unless that would open the view or expand a row. */
-  async revealWritten(address: Address, signal: AbortSignal): Promise<void> {
-    if (this.view.visible && (await this.tree.isInExpandedLevel(address, signal))) await this.reveal(address, signal);
+  async revealWritten(address: Address, signal: AbortSignal, focus = true): Promise<void> {
+    if (this.view.visible && (await this.tree.isInExpandedLevel(address, signal)))
+      await this.reveal(address, signal, focus);
   }
 
   /** Reveals a connection that the user has just added, and expands it where that is allowed and hides no other. */
