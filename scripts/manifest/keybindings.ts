@@ -14,6 +14,7 @@ export const TREE_KEYS: Readonly<Record<string, Entry>> = {
 export function keybindings(): Entry[] {
   return [
     { command: `${ID}.findEverywhere`, key: "ctrl+shift+alt+f", mac: "cmd+shift+alt+f", when: `${ID}.hasConnections` },
+    { command: `${ID}.goToAddress`, key: "ctrl+shift+alt+g", mac: "cmd+shift+alt+g", when: `${ID}.hasConnections` },
     ...CONSOLE_KEYS,
     ...DRAFT_KEYS,
     // The keys of VS Code's “Keep Editor”, which has no effect on a webview.

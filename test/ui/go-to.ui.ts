@@ -89,6 +89,11 @@ describe("one way in, and searches that a team shares", () => {
 
   it("lists the topics and keys of a typed text, and opens one", async () => {
     const { quickInput } = workbench;
+    await workbench.page.keyboard.press("Control+Shift+Alt+G");
+    await quickInput.asks("Go to");
+    await quickInput.type("no/such/path");
+    await eventually(async () => assert.deepEqual(await quickInput.choices(), ["Nothing with this name was found."]));
+    await quickInput.cancel();
     await openBox();
     await quickInput.type("goto.ri");
     await eventually(async () => assert.deepEqual(await quickInput.choices(), [TOPIC, KEY]));

@@ -1,6 +1,7 @@
 // What a text that is typed into “Go to…” may name in the connections of a profile.
 import { type Address, connectionAddress } from "../../core/address";
 import type { Connection, GoTo } from "../../core/contract/system";
+import { hasCode } from "../../core/failure";
 import type { Text } from "../../core/text";
 import type { Observer } from "../observer";
 
@@ -54,8 +55,9 @@ export async function askForPlaces(
     take(all.flatMap(({ address, label }) => (hasWords(label, lastName) ? describe(address, label) : [])));
   };
   const outcomes = await Promise.allSettled([...distinct.map(findExact), ...distinct.map(suggest)]);
-  const failed = outcomes.find((outcome) => outcome.status === "rejected");
-  if (failed) throw failed.reason;
+  // Most texts are no path, so a missing directory is no news.
+  const failed = outcomes.find((outcome) => outcome.status === "rejected" && !hasCode(outcome.reason, "notFound"));
+  if (failed?.status === "rejected") throw failed.reason;
 }
 
 /** The whole name first, then those that begin with the text, and among them the shorter ones. */
