@@ -126,6 +126,10 @@ describe("the rows of pages", () => {
     await panel.frame.getByRole("heading", { name: "Consumer Lag" }).waitFor();
     await filterBy(GROUP);
     await shows(GROUP);
+    await cell(GROUP).click();
+    await panel.frame.locator(".details-head").getByRole("button", { name: "Reset Offsets…" }).click();
+    await workbench.quickInput.says("Earliest");
+    await workbench.quickInput.cancel();
     await cell(GROUP).click({ button: "right" });
     await entry("Reset Offsets…").waitFor();
     await workbench.picture("row-actions-group");

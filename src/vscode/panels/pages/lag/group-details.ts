@@ -25,7 +25,7 @@ import { findLagCaveat, groupLag, groupTone, rate, timeLag, timeLagMethod, VERDI
 import { writePause, writeProcesses, writeProgramEvents } from "../monitors/programs";
 import { writeDoubtfulExit, writeGroupContainers } from "./container-details";
 import { explainBesideNote, explainFailedJobs, explainVerdict } from "./group-cause";
-import { GROUP_ACTIONS, listFixes } from "./group-fixes";
+import { canBeReset, GROUP_ACTIONS, listFixes } from "./group-fixes";
 import type { Extras } from "./kind-view";
 import { KIND_VIEWS } from "./kinds";
 import { lagChart } from "./lag-chart";
@@ -96,7 +96,11 @@ export function groupDetails(
       view.sections && !hasDoubts(group) ? collapse(facts) : facts,
       write.why(listReasons(group)),
     ],
-    actions: withoutButton([...actions, ...listFixes(group)], cause),
+    // Only the first three get a button.
+    actions: withoutButton(
+      [...(canBeReset(group) ? [GROUP_ACTIONS.reset.id] : []), ...actions, ...listFixes(group)],
+      cause,
+    ),
   };
 }
 

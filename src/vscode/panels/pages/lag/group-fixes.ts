@@ -39,7 +39,6 @@ export const canBeReset = ({ sample, verdict }: GroupLag): boolean =>
 /** The edits that fit the state of a Kafka group, for the buttons of its details. */
 export const listFixes = (group: GroupLag): readonly string[] => [
   ...(group.sample.connector?.edits ?? []),
-  ...(canBeReset(group) ? [GROUP_ACTIONS.reset.id] : []),
   ...(hasEditableOffsets(group.sample) && mayBeHeldByRecord(group) && listHeldUp(group).length
     ? [PARTITION_ACTIONS.skip.id]
     : []),

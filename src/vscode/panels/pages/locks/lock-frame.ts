@@ -15,7 +15,6 @@ export function lockFrame(
   const essential = snapshot?.locks.some(({ database }) => database !== undefined);
   const write = new TableWriter(reader);
   return {
-    layout: "longDetails",
     columns: [
       write.column("lock", text("Lock"), {
         grow: 4,
