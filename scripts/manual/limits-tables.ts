@@ -26,6 +26,7 @@ function computeConstant(name: string, source: string): number {
 }
 
 function formatSize(bytes: number): string {
+  if (bytes % 2 ** 30 === 0) return `${bytes / 2 ** 30} GB`;
   if (bytes % 2 ** 20 === 0) return `${bytes / 2 ** 20} MB`;
   return bytes % 1024 === 0 ? `${bytes / 1024} KB` : `${bytes.toLocaleString("en")} bytes`;
 }
