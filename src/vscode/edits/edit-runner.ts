@@ -402,7 +402,7 @@ export class EditRunner {
     if (departures) this.departed.fire(departures);
     for (const address of changed) documents.refresh(toUri(address));
     void documents.checkExistence((address) => changed.some((place) => containsAddress(place, address)));
-    if (departures) followDepartures(documents, departures).catch((error: unknown) => report(error, log));
+    if (departures) followDepartures(documents, departures, !takesFocus).catch((error: unknown) => report(error, log));
     this.edited.fire(changed);
     if (appended) this.wrote.fire(appended.map(({ address }) => address));
     // A failure to reveal the new row is not a failure of the edit.

@@ -18,8 +18,14 @@ import { carryView, findView } from "../documents/carried-views";
 import type { DocumentCache } from "../documents/document-cache";
 import { sourceUri } from "../uris";
 
-export async function followDepartures(documents: DocumentCache, departures: readonly Departure[]): Promise<void> {
+/** @param keepsFocus true: the user is in the active tab, and stays in it under its new name */
+export async function followDepartures(
+  documents: DocumentCache,
+  departures: readonly Departure[],
+  keepsFocus: boolean,
+): Promise<void> {
   documents.refreshOpen((address) => departures.some(({ from, to }) => !to && containsAddress(from, address)));
+  const focused = keepsFocus ? window.tabGroups.activeTabGroup.activeTab : undefined;
   const tabs = window.tabGroups.all.flatMap(({ tabs }) => tabs);
   // The visible tabs come last, so that they are visible again.
   for (const tab of tabs.toSorted((one, other) => Number(one.isActive) - Number(other.isActive))) {
@@ -28,24 +34,31 @@ export async function followDepartures(documents: DocumentCache, departures: rea
     const source = sourceUri(input.uri);
     const address = source && addressFromUriParts(source);
     const destination = address && findDestination(departures, address);
-    if (destination) await moveTab(documents, tab, input, input.uri.with({ path: uriPath(destination) }));
+    if (destination)
+      await moveTab(documents, tab, input, input.uri.with({ path: uriPath(destination) }), tab !== focused);
   }
 }
 
-async function moveTab(documents: DocumentCache, tab: Tab, input: TabInputText | TabInputCustom, to: Uri) {
+async function moveTab(
+  documents: DocumentCache,
+  tab: Tab,
+  input: TabInputText | TabInputCustom,
+  to: Uri,
+  preserveFocus: boolean,
+) {
   const unsaved = findUnsaved(input.uri);
   // Unsaved text under both names stays where it is.
   if (unsaved && findUnsaved(to)) return;
   if (unsaved) documents.carry(input.uri, to);
   const { group, isActive, isPreview } = tab;
-  const options = { viewColumn: group.viewColumn, preview: isPreview, preserveFocus: true, background: !isActive };
+  const options = { viewColumn: group.viewColumn, preview: isPreview, preserveFocus, background: !isActive };
   if (input instanceof TabInputCustom) {
     carryView(findView(input.uri), to);
     await commands.executeCommand("vscode.openWith", to, input.viewType, options);
   } else await commands.executeCommand("vscode.open", to, options);
   if (unsaved) await moveText(unsaved, to, { group, isActive });
-  // A preview has been replaced by now. The next editor gets the focus only if this one had it.
-  else if (!isPreview) await window.tabGroups.close(tab, false);
+  // A preview has been replaced by now.
+  else if (!isPreview) await window.tabGroups.close(tab, true);
 }
 
 async function moveText(
