@@ -71,7 +71,8 @@ describe("every kind of table", () => {
       "clusterObserver.profiles": [{ name: "city", access: "edit", connections, search: ["redis/0"] }],
       "workbench.editorAssociations": { "*.jsonl": "clusterObserver.table" },
     };
-    workbench = await useSharedWindow({ settings, viewport: { width: 1440, height: 900 } });
+    // Beside open details, a narrower Lock Status has no room for the holder.
+    workbench = await useSharedWindow({ settings, viewport: { width: 1800, height: 900 } });
   });
 
   afterEach(screenshotOnFailure(() => workbench));

@@ -161,11 +161,12 @@ describe("what is open follows", () => {
         const labels = await workbench.page.locator(".editor-group-container .tab .label-name").allTextContents();
         assert.deepEqual(labels.map((label) => /one|two|hash2/.exec(label)?.[0]).sort(), ["hash2", name, name]);
       });
+    const unsaved = workbench.page.locator(".editor-instance .view-line", { hasText: /mine\sagain/ }).first();
     await hasOnly("two");
-    await workbench.editorText("mine again");
+    await unsaved.waitFor();
     await workbench.dismiss("Renamed", "Undo");
     await hasOnly("one");
-    await workbench.editorText("mine again");
+    await unsaved.waitFor();
     assert.deepEqual(await client.mget("following:one", "following:two"), ["mine", "replaced"]);
     await workbench.runCommand("View: Close All Editors");
     await workbench.dialog("Don't Save");
