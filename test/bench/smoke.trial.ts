@@ -16,6 +16,7 @@ describe("npm run bench", function () {
     "count",
     "fields:parquet,csv,memory",
     "masking:records.count,hash.text",
+    "sweep:changes.redis.small,count.redis.small,cli,api,mcp",
     "kafka",
     "lag",
     "locks",
