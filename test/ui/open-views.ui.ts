@@ -221,6 +221,18 @@ describe("what is open follows", () => {
     await hasTabs();
   });
 
+  it("offers to refresh a file that another client has deleted and written again", async () => {
+    const path = `/${TOP}/moved/inner.txt`;
+    const says = (hasText: string) => workbench.page.locator(".codelens-decoration", { hasText }).waitFor();
+    await goTo(path);
+    await workbench.editorText("on the road");
+    await dfs("-rm", "-skipTrash", path);
+    await says("No longer on the server");
+    await dfs("-touchz", path);
+    await says("Changed on the server");
+    await closeAll();
+  });
+
   it("says that a data file was deleted", async () => {
     await goTo(`/${TOP}/moved.parquet`);
     await showsTable();

@@ -73,7 +73,7 @@ export class DocumentCache {
       throw error;
     });
     const isCurrent = status?.revision === before.part.revision;
-    update({ isOutdated: !isCurrent, part: isCurrent ? { ...before.part, ...status } : before.part });
+    update({ isOutdated: !isCurrent, isDeleted: false, part: isCurrent ? { ...before.part, ...status } : before.part });
     return isCurrent;
   }
 

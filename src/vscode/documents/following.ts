@@ -173,7 +173,9 @@ export class Following implements Disposable {
   /** Notes a change, which the line above the document then shows. */
   private async watch({ uri, isDirty }: TextDocument): Promise<void> {
     const [key, source] = [uri.toString(), sourceUri(uri)];
-    if (!source || isDirty || this.reading.has(key) || this.documents.isOutdated(source)) return;
+    if (!source || isDirty || this.reading.has(key)) return;
+    // A deleted document may come back.
+    if (this.documents.isOutdated(source) && !this.documents.isDeleted(source)) return;
     const failures = this.beginRead(key);
     try {
       await this.documents.confirm(source, this.closing.signal);
