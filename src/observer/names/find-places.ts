@@ -56,8 +56,8 @@ export async function askForPlaces(
   };
   const outcomes = await Promise.allSettled([...distinct.map(findExact), ...distinct.map(suggest)]);
   // Most texts are no path, so a missing directory is no news.
-  const failed = outcomes.find((outcome) => outcome.status === "rejected" && !hasCode(outcome.reason, "notFound"));
-  if (failed?.status === "rejected") throw failed.reason;
+  for (const outcome of outcomes)
+    if (outcome.status === "rejected" && !hasCode(outcome.reason, "notFound")) throw outcome.reason;
 }
 
 /** The whole name first, then those that begin with the text, and among them the shorter ones. */

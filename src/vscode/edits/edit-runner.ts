@@ -397,17 +397,17 @@ export class EditRunner {
     const sidebar = this.getSidebar();
     const shown = sidebar.tree.showEdited(changed);
     // Whoever renames what they are typing in goes on typing.
-    const place = isInTree() ? undefined : findShownPlace();
-    const takesFocus = !(place && departures && findDestination(departures, place));
+    const active = isInTree() ? undefined : findShownPlace();
+    const keepsFocus = Boolean(active && departures && findDestination(departures, active));
     if (departures) this.departed.fire(departures);
     for (const address of changed) documents.refresh(toUri(address));
     void documents.checkExistence((address) => changed.some((place) => containsAddress(place, address)));
-    if (departures) followDepartures(documents, departures, !takesFocus).catch((error: unknown) => report(error, log));
+    if (departures) followDepartures(documents, departures, keepsFocus).catch((error: unknown) => report(error, log));
     this.edited.fire(changed);
     if (appended) this.wrote.fire(appended.map(({ address }) => address));
     // A failure to reveal the new row is not a failure of the edit.
     if (reveal)
-      void shown.then(() => sidebar.revealWritten(reveal, new AbortController().signal, takesFocus)).catch(() => {});
+      void shown.then(() => sidebar.revealWritten(reveal, new AbortController().signal, !keepsFocus)).catch(() => {});
   }
 }
 

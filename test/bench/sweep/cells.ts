@@ -2,8 +2,8 @@
 import type { OperationName } from "../../../src/observer/operations/operations";
 import { RARE } from "./data";
 
-/** A step of a user: a command of the palette, the answer to its question, or a click on the page. */
-export type Step = Readonly<Partial<Record<"command" | "answer" | "tab" | "button", string>>>;
+/** A step of a user: a command of the palette, the answer to its question, or a click on a tab of the page. */
+export type Step = Readonly<Partial<Record<"command" | "answer" | "tab", string>>>;
 
 export interface Cell {
   /** The address below the profile. */

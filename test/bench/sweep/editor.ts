@@ -35,11 +35,10 @@ export function driveEditor(workbench: OpenedWorkbench): Interface {
     await setTimeout(QUIET_MS);
     return readCpu() - before > QUIET_CPU_MS ? waitForQuiet() : before;
   };
-  const take = async ({ command, answer, tab, button }: Step) => {
+  const take = async ({ command, answer, tab }: Step) => {
     if (command) await workbench.runCommand(command);
     if (answer) await workbench.quickInput.answer(answer);
     if (tab) await workbench.panelFrame().getByRole("tab", { name: tab }).click();
-    if (button) await workbench.panelFrame().getByRole("button", { name: button }).click();
   };
   return async (operation, { path, editor, query = "" }) => {
     if (!editor) return undefined;

@@ -96,9 +96,8 @@ export const listPrograms = (profiles: string, operations: object): Record<strin
 
   async api(operation, { path, input = {} }) {
     if (!(operation in operations)) return undefined;
-    const call = CALL.replace("api[operation](address, input)", operation === "profiles" ? "api.profiles()" : "$&");
     const observer = join(REPOSITORY, "dist", "observer.js");
-    return run(["-e", call, observer, profiles, operation, `${PROFILE}/${path}`, JSON.stringify(input)]);
+    return run(["-e", CALL, observer, profiles, operation, `${PROFILE}/${path}`, JSON.stringify(input)]);
   },
 
   async mcp(operation, { path, input }) {
