@@ -121,9 +121,21 @@ describe("the findings about wrong values", () => {
     assert.deepEqual(await run(write(false)), { ...SILENT, previous: times(6, () => "gone") });
   });
 
+  it("examines a cached list of thousands of rows to its end", async () => {
+    const rows = times(5_000, (id) => ({ id, city: "Oslo", tags: ["new"], owner: id === 4_999 ? "undefined" : "ann" }));
+    const { findings, unchecked } = await run(() => redis.set("rows", JSON.stringify(rows)));
+    assert.equal(unchecked, "");
+    assert.match(`${findings}`, /missing-value/);
+  });
+
   it("says what it has skipped", async () => {
-    const { unchecked } = await run(() => redis.set("wide", JSON.stringify(times(5_001, (id) => id))));
-    assert.match(unchecked, /too many fields/);
+    const toObject = (size: number, value: unknown) =>
+      Object.fromEntries(times(size, (at) => [String.fromCharCode(0x4e00 + at), value]));
+    for (const value of [times(100_000, (id) => id), toObject(50, toObject(100, 1))]) {
+      await redis.del("wide");
+      const { unchecked } = await run(() => redis.set("wide", JSON.stringify(value)));
+      assert.match(unchecked, /too many fields/);
+    }
   });
 
   it("examines more members of one collection than a batch holds", async () => {

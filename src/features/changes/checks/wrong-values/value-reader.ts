@@ -40,6 +40,8 @@ export const MAX_OLDER = 100;
 const MAX_OLDER_BYTES = 4 * 1024 * 1024;
 /** So many older values are read whatever their size, so that each rule can see a habit. */
 const MIN_OLDER = 10;
+/** The beginning of an older value shows its habits. */
+const MAX_OLDER_CELLS = 5_000;
 
 const TOO_MANY = text("At most {0} values are examined.", count(MAX_VALUES));
 const NOT_KEPT = text("The values are too large to be kept.");
@@ -255,7 +257,7 @@ export class ValueReader {
       const own =
         members && !isOneValue(item, members)
           ? await this.readEnds(item, members, items.length)
-          : [await this.readWhole(item, "after", members)];
+          : [await this.readWhole(item, "after", members, MAX_OLDER_CELLS)];
       values.push(...own.filter((value) => value !== undefined));
     }
     return values;
@@ -296,13 +298,13 @@ export class ValueReader {
     const half = Math.ceil(MAX_OLDER / items / 2);
     const values: FlatValue[] = [];
     for (const member of new Set([...members.slice(0, half), ...members.slice(-half)]))
-      values.push(await this.readMember(change, member));
+      values.push(await this.readMember(change, member, MAX_OLDER_CELLS));
     return values;
   }
 
-  private async readMember(change: Change, { id, content, score }: Member): Promise<FlatValue> {
+  private async readMember(change: Change, { id, content, score }: Member, maxCells?: number): Promise<FlatValue> {
     if (this.slice.isOver) await this.slice.next(this.signal);
-    const value = new FlatValue(change, true);
+    const value = new FlatValue(change, true, maxCells);
     value.add(
       await (Buffer.isBuffer(content)
         ? this.decode(content, toCacheSource(change), value)
@@ -313,10 +315,15 @@ export class ValueReader {
   }
 
   /** @param fields of a hash */
-  private async readWhole(change: Change, side: Side, fields?: readonly Member[]): Promise<FlatValue | undefined> {
+  private async readWhole(
+    change: Change,
+    side: Side,
+    fields?: readonly Member[],
+    maxCells?: number,
+  ): Promise<FlatValue | undefined> {
     if (this.slice.isOver) await this.slice.next(this.signal);
     const { record, [side]: state } = change;
-    const value = new FlatValue(change);
+    const value = new FlatValue(change, false, maxCells);
     value.copiesTexts = (state?.value?.length ?? state?.size ?? 0) > MAX_SHARED_BYTES;
     if (fields)
       return value.add(

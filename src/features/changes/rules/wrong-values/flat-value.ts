@@ -43,7 +43,9 @@ export class UntypedText extends Tagged {
 
 /** A value may contain itself, or share its parts many times. */
 const MAX_DEPTH = 12;
-export const MAX_CELLS = 5_000;
+const MAX_PATHS = 5_000;
+/** Enough for about two megabytes of ordinary JSON. */
+const MAX_CELLS = 100_000;
 const MAX_TEXT_LENGTH = 1_000;
 
 const ISO_DATE = /^\+?\d{4,6}-\d\d-\d\d(?:$|[T ]\d\d:\d\d[\d:.]*(?:Z|[+-][\d:]+)?$)/;
@@ -73,7 +75,12 @@ export class FlatValue implements ValueVisitor<Position> {
   constructor(
     readonly change: Change,
     readonly isMember = false,
+    private readonly maxCells = MAX_CELLS,
   ) {}
+
+  private get isFull(): boolean {
+    return this.cells.length >= this.maxCells || this.fields.size >= MAX_PATHS;
+  }
 
   /** Equal for values with the same fields at the top. */
   get shape(): string {
@@ -95,7 +102,7 @@ export class FlatValue implements ValueVisitor<Position> {
   visit(position: Position, type: FieldType, value: Decoded, depth: number): boolean {
     const { path, parent } = position;
     const tagged = typeof value === "object" ? readTagged(value) : undefined;
-    if (this.cells.length >= MAX_CELLS) this.isCut = true;
+    if (this.isFull) this.isCut = true;
     else if (typeof value === "string") this.addText(value, path, parent, false);
     else if (typeof value === "number") this.addNumber(value, path, parent);
     else if (typeof value !== "object") this.put(path, parent, type, `${value}`);
@@ -115,15 +122,15 @@ export class FlatValue implements ValueVisitor<Position> {
   }
 
   enterMember({ path, isTable }: Position, key: Decoded, depth: number): Position | undefined {
-    if (this.isCut && this.cells.length >= MAX_CELLS) return undefined;
+    if (this.isCut && this.isFull) return undefined;
     const isNamed = !isTable && typeof key === "string" && key !== "" && key.length <= MAX_NAME_LENGTH;
     if (!isNamed || findPlaceholder(key)) this.add(key, FIELD_NAME, undefined, depth + 1);
     const name = isNamed ? this.detach(key) : "*";
     return { path: path ? `${path}.${name}` : name, parent: path };
   }
 
-  enterItem({ path }: Position, index: number): Position | undefined {
-    return index < MAX_CELLS ? { path: `${path}[]`, parent: path } : undefined;
+  enterItem({ path }: Position): Position | undefined {
+    return this.isCut && this.isFull ? undefined : { path: `${path}[]`, parent: path };
   }
 
   put(
