@@ -76,6 +76,12 @@ describe("queries of Redis", () => {
       assert.match(whole.stderr, /--entries/);
     });
 
+    it("say that items are whole ones only if they are", async () => {
+      for (const type of ["list", "set", "zset", "hash", "stream"])
+        assert.doesNotMatch((await entries("search", `big:${type}`, "--text", "4499")).stderr, /whole ones/, type);
+      assert.match((await entries("search", "session:/")).stderr, /whole ones/);
+    });
+
     it("keep to a range as XRANGE does, and give addresses that can be read", async () => {
       for (const [from, to] of [
         [START + DAY, START + 2 * DAY],

@@ -20,6 +20,7 @@ import type { Query } from "../search/query";
 import { buildRangeHint } from "../search/ranges";
 import { findLevels } from "../search/scope";
 import { type PlaceStep, searchPlaces } from "../search/search-places";
+import { mayHaveEntries, NO_ENTRIES } from "../search/unused-options";
 import type { Sessions } from "../sessions";
 import type { Call } from "./call";
 import { apiCoverage, apiOrigin } from "./completeness";
@@ -87,7 +88,20 @@ export function openItemSearch<Link>(
     hasHits ||= result.hits.length > 0;
     // A continued search does not know which fields its earlier calls have seen, unless it follows.
     const absent = (cursor === undefined || followStep) && request.filter.explainAbsentFields?.(hasHits);
-    const hint = [absent, !followStep && buildRangeHint(observer, places, request), ...result.hints]
+    // Which types the keys of a prefix have shows only in the hits.
+    const lacksEntries =
+      input.entries &&
+      cursor === undefined &&
+      !followStep &&
+      hasHits &&
+      !result.hits.some(({ item }) => item.isEntry) &&
+      places.some((place) => mayHaveEntries(observer, place, query));
+    const hint = [
+      absent,
+      lacksEntries && NO_ENTRIES,
+      !followStep && buildRangeHint(observer, places, request),
+      ...result.hints,
+    ]
       .flatMap((one) => (one ? render(one) : []))
       .join(" ");
     return {

@@ -6,8 +6,8 @@ import { nameOption } from "../../core/wording/advice";
 import { isLocalAddress } from "../local-files/addresses";
 import { findLanguage, requireLanguage } from "../search/language";
 import { listPlaces } from "../search/profile-places";
-import { isPattern, type Query } from "../search/query";
-import { findSearchOffer, mayHaveEntries, NO_ENTRIES } from "../search/unused-options";
+import { isPattern } from "../search/query";
+import { findSearchOffer } from "../search/unused-options";
 import type { Call } from "./call";
 import { addHints } from "./completeness";
 import type { FollowingFrontEnd } from "./follow-search";
@@ -49,7 +49,7 @@ async function searchStored<Link>(call: Call<Link>, given: SearchInput): Promise
     const page = { ...input, cursor };
     const rows = query.isTable && (await (await import("./search-rows")).searchRows(call, query, page));
     const found = rows || (await openItemSearch(call, query, page)(page));
-    const result = first ? found : addHints(call.render, found, ...explainHits(call, query, input, found.hits));
+    const result = first ? found : addHints(call.render, found, ...explainHits(call, input, found.hits));
     return isPattern(query) && result.cursor !== undefined
       ? { ...result, cursor: PATTERN_MARK + result.cursor }
       : result;
@@ -74,8 +74,7 @@ function checkStatement({ observer, address, mask }: Call, input: SearchInput): 
 /** Why the hits are not those that the address or the order asks for. */
 function explainHits<Link>(
   { observer, address, mask, screen }: Call<Link>,
-  query: Query,
-  { order, entries, text: wanted = "" }: SearchInput,
+  { order, text: wanted = "" }: SearchInput,
   hits: ApiSearch<Link>["hits"],
 ): readonly (Text | false | undefined)[] {
   const places = listPlaces(observer, address, screen);
@@ -91,12 +90,6 @@ function explainHits<Link>(
       hits.length > 1 &&
       !isOrdered &&
       text("Only records and the entries of streams follow {0}.", nameOption("order")),
-    // Which types the keys of a prefix have shows only in the hits.
-    entries &&
-      hits.length > 0 &&
-      places.some((place) => mayHaveEntries(observer, place, query)) &&
-      !hits.some(({ entry, row }) => entry ?? row) &&
-      NO_ENTRIES,
     findSearchOffer(observer, address)?.isRecord?.(address) &&
       text("A search at the address of a record reads its whole partition. A range of offsets narrows it."),
   ];
