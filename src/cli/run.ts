@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
+import { engines } from "../../package.json";
 import { parseAddress } from "../core/address";
 import { errorMessage, hasCode, isFailure } from "../core/failure";
 import { withoutSecrets } from "../core/secrets/known-secrets";
@@ -24,7 +25,7 @@ import { UsageError } from "./usage-error";
 
 /** How long the end of the program waits for its connections to close. */
 const CLOSE_TIMEOUT_MS = 1_000;
-const MIN_NODE = 26;
+const MIN_NODE = Number(engines.node.replace(">=", ""));
 
 /** Runs a command, prints its failure if it has one, and returns the exit code. */
 export async function run(args: readonly string[], io: Io): Promise<number> {
