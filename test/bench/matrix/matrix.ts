@@ -71,6 +71,7 @@ export async function run(
     for (const close of closers.splice(0).reverse()) await close();
   };
   const cells: Record<string, CellFigures> = {};
+  const failed: string[] = [];
   try {
     const families = all.map((listCells) => listCells(context));
     const names = families.flatMap((family) => Object.keys(family));
@@ -80,11 +81,14 @@ export async function run(
     for (const family of families) {
       for (const [name, provide] of Object.entries(family)) {
         if (parts && !parts.some((part) => selects(part, name))) continue;
-        cells[name] = await race(await provide(), rounds, values.against?.toString()).catch((cause: Error) => {
-          throw new Error(`${name}: ${cause.message}`, { cause });
-        });
-        console.error(describeCell(name, cells[name]));
-        if (values.save) saveFigures(name, cells[name]);
+        try {
+          cells[name] = await race(await provide(), rounds, values.against?.toString());
+          console.error(describeCell(name, cells[name]));
+          if (values.save) saveFigures(name, cells[name]);
+        } catch (error) {
+          console.error(name, error);
+          failed.push(name);
+        }
       }
       await closeAll();
     }
@@ -92,6 +96,7 @@ export async function run(
     await closeAll();
     await rm(folder, { recursive: true });
   }
+  if (failed.length) throw new Error(`These cells failed: ${failed.join(", ")}`);
   const ratios = Object.values(cells).map(({ cpuRatio }) => cpuRatio);
   return { scale, rounds, medianRatio: median(ratios), worstRatio: Math.max(...ratios), cells };
 }

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { EXIT } from "../../../../src/cli/exit-codes";
 import { isRecord } from "../../../../src/core/collections/is-record";
 import { joinCluster } from "../../../systems/redis/join-cluster";
 import { ownServer, writer } from "../../../systems/redis/own-server";
@@ -109,8 +110,11 @@ export const redisCells: Family = ({ folder, scale, onClose }) => {
         .sort();
     const restore = () => client.del(CHANGED).then(() => writeKeys(client, { ...data, keys: 1 }));
     const prepare = operation === "changes" ? restore : undefined;
+    // The list of changes is whole, but the rules check neither a large collection nor the groups of so many streams.
+    const isPartial = operation === "changes" && (type === "stream" ? !isLarge : isLarge && hasEntries);
+    const suffix = isPartial ? `|| [ $? = ${EXIT.partial} ]` : undefined;
     return {
-      ours: { ...toCli(toArguments(task), parse), prepare },
+      ours: { ...toCli(toArguments(task), parse), prepare, suffix },
       peers: { ioredis: { command: process.execPath, args: [peer, JSON.stringify(task)], parse, prepare } },
     };
   }
