@@ -72,7 +72,7 @@ export const CELLS: Readonly<Record<OperationName, Cells>> = {
   search: {
     ...inEachPlace((hasPage) => ({
       input: { text: RARE },
-      ...(hasPage && { editor: [], query: `?search=${RARE}`, shows: /1 (record|key|entry)/ }),
+      ...(hasPage && { editor: [], query: `?search=${RARE}`, shows: /\b1 (record|key|match)\b/ }),
     })),
     "kafka.topics": { path: "kafka/topics/depot-*", input: { text: RARE } },
   },

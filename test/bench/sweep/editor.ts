@@ -7,9 +7,9 @@ import type { OpenedWorkbench } from "../../workbench/browser";
 import { PROFILE, type Step } from "./cells";
 import type { Interface } from "./programs";
 
-/** The work has ended when the extension host has used at most `QUIET_CPU_MS` in this time. */
+/** The work has ended when the extension host has used at most `QUIET_CPU_MS` in this time. An open panel keeps polling. */
 const QUIET_MS = 2_000;
-const QUIET_CPU_MS = 40;
+const QUIET_CPU_MS = 300;
 const TICK_MS = 10;
 
 function findExtensionHost({ settingsFile }: OpenedWorkbench): string {
@@ -29,11 +29,12 @@ export function driveEditor(workbench: OpenedWorkbench): Interface {
     const fields = readFileSync(`${host}/stat`, "utf8").split(") ")[1]?.split(" ") ?? [];
     return (Number(fields[11]) + Number(fields[12])) * TICK_MS;
   };
-  /** Resolves with the CPU time before the quiet began. */
+  /** Resolves with the CPU time so far. */
   const waitForQuiet = async (): Promise<number> => {
     const before = readCpu();
     await setTimeout(QUIET_MS);
-    return readCpu() - before > QUIET_CPU_MS ? waitForQuiet() : before;
+    const after = readCpu();
+    return after - before > QUIET_CPU_MS ? waitForQuiet() : after;
   };
   const take = async ({ command, answer, tab }: Step) => {
     if (command) await workbench.runCommand(command);

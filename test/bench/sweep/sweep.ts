@@ -38,6 +38,7 @@ async function measureAll(
   amounts: Amounts,
   cells: readonly Named[],
   interfaces: readonly string[],
+  failed: string[],
 ): Promise<Figures> {
   const redis = await ownServer(["--save", ""], "bench-sweep");
   const [client, tools] = [writer(redis), new Tools(servers.kafka)];
@@ -64,7 +65,10 @@ async function measureAll(
       const measure = workbench ? driveEditor(workbench) : listPrograms(file, OPERATIONS)[kind];
       for (const { name, operation, cell } of cells) {
         const before = await countCommands();
-        const usage = await measure?.(operation, cell);
+        const usage = await measure?.(operation, cell).catch((error: unknown) => {
+          console.error(name, kind, error);
+          failed.push(`${name}.${kind}`);
+        });
         if (!usage) continue;
         const redisCommands = (await countCommands()) - before - 1;
         const rounded = { ...usage, cpuMs: Math.round(usage.cpuMs), peakMB: Math.round(usage.peakMB), redisCommands };
@@ -103,8 +107,10 @@ export async function run({ smoke, parts = [] }: BenchOptions): Promise<object> 
     const hdfs = await startHdfs({ libs: LIBS, dir, httpPort: await freePort(), rpcPort: await freePort() });
     return await withBroker({ name: "sweep", smoke }, async (kafka) => {
       const interfaces = named.length ? named : INTERFACES;
-      const usual = await measureAll({ kafka, hdfs }, scale(1), cells, interfaces);
-      const tenfold = await measureAll({ kafka, hdfs }, scale(10), cells, interfaces);
+      const failed: string[] = [];
+      const usual = await measureAll({ kafka, hdfs }, scale(1), cells, interfaces, failed);
+      const tenfold = await measureAll({ kafka, hdfs }, scale(10), cells, interfaces, failed);
+      if (failed.length) throw new Error(`These cells failed: ${failed.join(", ")}`);
       const rows = Object.entries(tenfold).flatMap(([name, sides]) => {
         const cheapest = Math.min(...Object.keys(sides).map((kind) => findCost(tenfold, name, kind)));
         return Object.keys(sides).map((kind) => {
