@@ -284,6 +284,8 @@ export interface DiscoverRequest {
    * when a server has looked at `keys` names. All steps of a scan must have the same glob.
    */
   readonly match?: { readonly glob: Uint8Array; readonly keys: number };
+  /** The only database to scan, by its number. Without it, all are scanned. */
+  readonly database?: string;
   /** Whether the scan is repeated anyway, so that it may use names that another scan has listed a little earlier. */
   readonly isPoll?: boolean;
   /** The cursor that the previous step returned. Without it, a new scan begins. */

@@ -64,13 +64,14 @@ export function identifyLock(
   name: string,
   conventions: readonly Convention[] = CONVENTIONS,
 ): { readonly lock: string; readonly by: readonly Convention[] } {
-  const claims = conventions.flatMap((by) => {
-    const lock = by.parseLockName?.(name);
-    return lock === undefined ? [] : [{ lock, by }];
-  });
-  const [first] = claims;
-  if (!first) return { lock: name, by: [] };
-  return { lock: first.lock, by: claims.filter(({ lock }) => lock === first.lock).map(({ by }) => by) };
+  let lock: string | undefined;
+  const by: Convention[] = [];
+  for (const convention of conventions) {
+    const claimed = convention.parseLockName?.(name);
+    lock ??= claimed;
+    if (claimed !== undefined && claimed === lock) by.push(convention);
+  }
+  return { lock: lock ?? name, by };
 }
 
 export function recogniseAmong(

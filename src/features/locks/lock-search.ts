@@ -26,6 +26,8 @@ import { MAX_LOCKS, type Tracker } from "./tracker";
 const INSPECTIONS_PER_SECOND = 5;
 const MAX_SAVED_INSPECTIONS = 300;
 
+const COUNT_ONLY: DiscoverRequest = { patterns: [], filter: scanFilter([]), budget: 0 };
+
 const SKIPPED = text("To spare the server, most new keys were inspected only if their names suggest a lock.");
 
 interface Step {
@@ -130,9 +132,8 @@ export class LockSearch {
   }
 
   private async countNames(signal: AbortSignal): Promise<void> {
-    const request = { patterns: [], filter: scanFilter([]), budget: 0 };
     await this.run(signal, async (source, inner) => {
-      if (source.canMatch) this.size = (await source.discover(request, inner)).coverage.of ?? 0;
+      if (source.canMatch) this.size = (await source.discover(COUNT_ONLY, inner)).coverage.of ?? 0;
     });
   }
 
@@ -218,10 +219,31 @@ export class LockSearch {
   }
 
   /**
+   * Finds the locks of one database among several, without inspecting the keys of the others. Returns the last step, or
+   * undefined if the rounds must do that: they remember what they have passed, and continue a huge database in later calls.
+   */
+  async within(database: string, signal: AbortSignal, found: (lock: LockName) => void): Promise<Discovery | undefined> {
+    const isPart = await this.run(signal, async (source, inner) => {
+      const { of, databases } = (await source.discover(COUNT_ONLY, inner)).coverage;
+      const own = databases?.[database === source.database ? "" : database]?.of ?? 0;
+      return of !== undefined && own < of && own <= this.budget.slice * this.budget.maxSlices;
+    });
+    if (!isPart) return undefined;
+    return this.scan(signal, found, (source, cursor, inner) =>
+      source.discover({ ...this.request([], scanFilter(listGlobs(source.settings)), cursor), database }, inner),
+    );
+  }
+
+  /**
    * Finds the locks whose names have a prefix, as far as the budget goes. Other keys are not inspected, so this is much
    * faster than a round. Returns the last step.
    */
-  below(prefix: Uint8Array, signal: AbortSignal, found: (lock: LockName) => void): Promise<Discovery | undefined> {
+  below(
+    prefix: Uint8Array,
+    database: string | undefined,
+    signal: AbortSignal,
+    found: (lock: LockName) => void,
+  ): Promise<Discovery | undefined> {
     const start = binary(prefix);
     return this.scan(signal, found, (source, cursor, inner) => {
       const own = scanFilter(listGlobs(source.settings));
@@ -232,23 +254,23 @@ export class LockSearch {
       };
       // The name of a side entry contains that of its lock, but need not begin with it.
       const match = { glob: bytesOfBinary(`*${escapeGlob(start)}*`), keys: MATCHED_KEYS.call };
-      return source.discover({ ...this.request([], filter, cursor), match }, inner);
+      return source.discover({ ...this.request([], filter, cursor), match, database }, inner);
     });
   }
 
   /** Finds what matches one of these patterns, as far as the budget goes. Returns the last step, if one was needed. */
   async matching(
     patterns: readonly string[],
+    database: string | undefined,
     signal: AbortSignal,
     found: (lock: LockName) => void,
   ): Promise<Discovery | undefined> {
-    if (!patterns.length) return undefined;
     return this.scan(signal, found, async (source, cursor, inner) => {
       // A name without wildcards is read directly, and has to be searched for only in other databases.
       const globs = source.database === undefined ? patterns.filter(isGlob) : patterns;
       if (!globs.length) return undefined;
       const match = { glob: encodeUtf8(mergeGlobs(globs)), keys: MATCHED_KEYS.call };
-      return source.discover({ ...this.request(globs, scanFilter(globs), cursor), match }, inner);
+      return source.discover({ ...this.request(globs, scanFilter(globs), cursor), match, database }, inner);
     });
   }
 

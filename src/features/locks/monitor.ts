@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { encodeUtf8 } from "../../core/bytes";
 import type { Missing } from "../../core/contract/lag";
-import type { LockName, LockSample, LockSource, Notice } from "../../core/contract/locks";
+import type { Discovery, LockName, LockSample, LockSource, Notice } from "../../core/contract/locks";
 import { isGlob, listGlobs } from "../../core/input/lock-settings";
 import { globber } from "../../core/names/matcher";
 import { count, text } from "../../core/text";
@@ -102,19 +102,22 @@ export class LockMonitor extends Monitor<LockSnapshot> {
    * @param patterns Globs that select the locks of the snapshot. Matching names are searched first, as far as the
    * budget goes.
    * @param prefix The beginning of the names to search. It applies only without patterns.
+   * @param database The only one whose locks are wanted.
    */
   override async once(
     signal: AbortSignal,
     patterns: readonly string[] = [],
     prefix?: Uint8Array,
+    database?: string,
   ): Promise<LockSnapshot> {
     const add = (lock: LockName) => this.added.set(formatLockId(lock), { ...lock, asked: "lock" });
     for (const pattern of patterns) if (!isGlob(pattern)) add({ name: encodeUtf8(pattern) });
-    const own =
-      prefix && !patterns.length
-        ? await this.search.below(prefix, signal, (lock) => this.found.push(lock))
-        : await this.search.matching(patterns, signal, add);
-    if (!(prefix || patterns.length) || this.search.hasSkipped) this.search.again("call");
+    const found = (lock: LockName) => this.found.push(lock);
+    let own: Discovery | undefined;
+    if (patterns.length) own = await this.search.matching(patterns, database, signal, add);
+    else if (prefix) own = await this.search.below(prefix, database, signal, found);
+    else if (database !== undefined) own = await this.search.within(database, signal, found);
+    if (!(own || patterns.length) || this.search.hasSkipped) this.search.again("call");
     const snapshot = await super.once(signal);
     const globs = patterns.map((pattern) => globber(encodeUtf8(pattern)));
     const locks = snapshot.locks.filter(({ name }) => !globs.length || globs.some((matches) => matches(name)));

@@ -65,7 +65,7 @@ export function scanFilter(patterns: readonly string[], seen?: SeenNames): ScanF
       if (globs.some((matches) => matches(bytes))) return "lock";
       if (seen?.follows(name, database)) return "no";
       const { lock, by } = identifyLock(name, seen?.conventions ?? CONVENTIONS);
-      if (seen?.follows(lock, database)) return "no";
+      if (lock !== name && seen?.follows(lock, database)) return "no";
       if (by.some(({ id }) => SURE.has(id))) return "lock";
       return "look";
     },

@@ -118,7 +118,7 @@ export class LockService extends FeatureService<"locks", LockSnapshot, LockMonit
     const own = name && scope.pattern === undefined ? await this.resolveName(address, name, signal) : undefined;
     const wasFollowed = own && monitor.isFollowed(own);
     if (own) monitor.follow(own.name, "lock", own.database);
-    const snapshot = await monitor.once(signal, patterns, prefix);
+    const snapshot = await monitor.once(signal, patterns, prefix, database);
     const inDatabase = snapshot.locks.filter(
       (lock) => database === undefined || (lock.database ?? snapshot.database) === database,
     );

@@ -35,7 +35,7 @@ export async function screenLocks(call: Call, screen: Screen, read: LockSnapshot
     const nameHolder: NameHolder = ({ id, decoded = id }) => holders.get(decoded) ?? WITHHELD;
     screened.push(screenLock(lock, lock.database ?? snapshot.database, sealed, nameHolder, render));
   }
-  // The scan is shared with the editor, and covers all databases.
+  // The scan may be shared with the editor, and then covers all databases.
   const [database] = address.path;
   const share =
     database !== undefined && coverage?.databases

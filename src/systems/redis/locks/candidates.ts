@@ -4,9 +4,11 @@ import type { Missing } from "../../../core/contract/lag";
 import type { EntryType, ScanFilter } from "../../../core/contract/locks";
 import { type Failure, isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
+import { ByteList } from "../../kit/names/byte-list";
 import { aboutKey, type Command, fullName } from "../allowed";
 import type { ServerNode } from "../client/deployment";
 import { SPARED_KEYS } from "../client/eviction-policy";
+import { KeyPipeline } from "../client/key-pipeline";
 import { isKeyDenied, isRefusal, type Permissions, refusalText } from "../client/refusals";
 import { numberIn, type Reply, redirection, textIn } from "../client/replies";
 import { ENTRY_TYPES } from "./entry-questions";
@@ -47,6 +49,8 @@ export interface ScanRefusals {
   keys: boolean;
   /** true once a key that could be a lock was not read because of `sparesKeys` */
   hasSpared: boolean;
+  /** true once the server has answered a PTTL, so that it neither refuses that command nor hangs up on it */
+  acceptsTtl: boolean;
   /** the other databases that the user may not select */
   readonly databases: Map<number, Failure>;
 }
@@ -59,6 +63,8 @@ interface Candidate {
   ttl: number | null;
   /** See `ScanFilter.maxTtl`. */
   readonly maxTtl: number | undefined;
+  /** as PTTL has returned it */
+  pttl?: number;
   length?: number;
   /** The key is gone or has changed. The next round checks it again. */
   changed?: boolean;
@@ -87,8 +93,10 @@ export async function lookAt(
 ): Promise<readonly Buffer[]> {
   const kept: Buffer[] = [];
   for (const together of chunks(names, MAX_KEYS_UNDER_WAY)) {
+    const all = together.map((name): Candidate => ({ name, type: "string", ttl: null, maxTtl: filter.maxTtl?.(name) }));
+    await readManyTtls(server, all, signal);
     const batches: Promise<readonly Buffer[]>[] = [];
-    for (const chunk of chunks(together, KEYS_PER_BATCH)) {
+    for (const chunk of chunks(all, KEYS_PER_BATCH)) {
       if (batches.length) await nextTurn();
       const batch = inspect(server, chunk, filter, signal);
       // A rejection is handled below.
@@ -100,8 +108,19 @@ export async function lookAt(
   return kept;
 }
 
-async function inspect(server: Scanned, names: readonly Buffer[], filter: ScanFilter, signal: AbortSignal) {
-  const all = names.map((name): Candidate => ({ name, type: "string", ttl: null, maxTtl: filter.maxTtl?.(name) }));
+/** Most keys are ruled out by their TTL alone, which a pipeline reads far faster. What it leaves open is asked later. */
+async function readManyTtls({ node, db, denied }: Scanned, all: readonly Candidate[], signal: AbortSignal) {
+  const unnamed = all.filter(({ maxTtl }) => maxTtl !== undefined);
+  if (unnamed.length <= KEYS_PER_BATCH || !denied.acceptsTtl || denied.keys || denied.commands.refusal("PTTL")) return;
+  const pipeline = new KeyPipeline(
+    new Array(unnamed.length).fill(["PTTL"]),
+    ByteList.of(unnamed.map(({ name }) => name)),
+  );
+  const replies = await node.sendForKeys(db, pipeline, signal);
+  for (const [at, candidate] of unnamed.entries()) if (replies?.size(at)) candidate.pttl = numberIn(replies.at(at));
+}
+
+async function inspect(server: Scanned, all: readonly Candidate[], filter: ScanFilter, signal: AbortSignal) {
   await readLengths(server, await readTypes(server, all, signal), filter, signal);
   const kept: Buffer[] = [];
   for (const { name, type, typeName, ttl, changed, length = type === "other" ? 0 : ASSUMED_LENGTH } of all)
@@ -117,22 +136,20 @@ async function inspect(server: Scanned, names: readonly Buffer[], filter: ScanFi
  * out by their TTL.
  */
 async function readTypes(server: Scanned, all: readonly Candidate[], signal: AbortSignal): Promise<Candidate[]> {
-  const named = all.filter(({ maxTtl }) => maxTtl === undefined);
-  const [namedTypes, ttls] = await Promise.all([
-    askEach(server, named, ["TYPE"], signal),
-    askEach(server, all, ["PTTL"], signal),
+  const isExpiring = ({ maxTtl, pttl = -1 }: Candidate) => maxTtl !== undefined && pttl >= 0 && pttl <= maxTtl;
+  const worth = all.filter((candidate) => candidate.maxTtl === undefined || isExpiring(candidate));
+  const unknown = all.filter(({ pttl }) => pttl === undefined);
+  const [firstTypes, ttls] = await Promise.all([
+    askEach(server, worth, ["TYPE"], signal),
+    askEach(server, unknown, ["PTTL"], signal),
   ]);
-  const getTtl = (candidate: Candidate) => numberIn(ttls.get(candidate) ?? "-1");
-  const expiring: Candidate[] = [];
-  for (const candidate of all) {
-    const ttl = getTtl(candidate);
-    candidate.changed ||= ttl === -2;
-    if (candidate.maxTtl !== undefined && ttl >= 0 && ttl <= candidate.maxTtl) expiring.push(candidate);
-  }
-  const types = new Map([...namedTypes, ...(await askEach(server, expiring, ["TYPE"], signal))]);
+  server.denied.acceptsTtl ||= ttls.size > 0;
+  for (const [candidate, reply] of ttls) candidate.pttl = numberIn(reply);
+  for (const candidate of all) candidate.changed ||= candidate.pttl === -2;
+  const types = new Map([...firstTypes, ...(await askEach(server, unknown.filter(isExpiring), ["TYPE"], signal))]);
   for (const [candidate, reply] of types) {
     const type = textIn(reply);
-    const ttl = getTtl(candidate);
+    const { pttl: ttl = -1 } = candidate;
     candidate.typeName = type;
     candidate.type = ENTRY_TYPES[type] ?? "other";
     candidate.ttl = ttl < 0 ? null : ttl;

@@ -20,6 +20,8 @@ const MAX_NAMED = 4;
 
 interface ScanRequest extends DiscoverRequest {
   readonly pages?: SharedPages;
+  /** the number of the source's own database */
+  readonly home: string;
 }
 
 interface State {
@@ -57,7 +59,9 @@ export async function discoverNames(
 ): Promise<Discovery> {
   const state = stateIn(request.cursor);
   const servers = [...Map.groupBy(databases, ({ node }) => node).values()];
-  const parts = (await Promise.all(servers.map((some) => scanServer(some, state, request, signal)))).flat();
+  const isWanted = ({ database = request.home }: Scanned) => database === (request.database ?? database);
+  const scans = servers.map((some) => scanServer(some.filter(isWanted), state, request, signal));
+  const parts = (await Promise.all(scans)).flat();
   const at = { ...state.at, ...Object.fromEntries(parts.map(({ server, cursor }) => [server.id, cursor])) };
   const names = new Map(
     parts.flatMap(({ server: { database }, found }) =>

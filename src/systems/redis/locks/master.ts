@@ -99,6 +99,7 @@ export class LockMaster {
       commands: new Permissions(),
       keys: false,
       hasSpared: false,
+      acceptsTtl: false,
       databases: new Map(),
     }));
     const sizes = await readKeyspace(open.opened, node, denied.commands, signal);

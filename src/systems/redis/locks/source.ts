@@ -104,7 +104,7 @@ export class RedisLocks implements LockSource {
     const [first] = failures;
     if (first && failures.length === told.length) throw allFailed(first, failures.length);
     const servers = told.flatMap((servers) => (isFailure(servers) ? [] : servers));
-    return discoverNames(servers, failures.length, { ...request, pages: this.pages }, signal);
+    return discoverNames(servers, failures.length, { ...request, pages: this.pages, home: this.database }, signal);
   }
 
   async decode(name: Uint8Array, value: Uint8Array, signal: AbortSignal): Promise<string | undefined> {
