@@ -49,6 +49,7 @@ export class MirroredGroups {
 
   /** The checkpoint of a partition without lag may be too old to be read, and decides nothing. */
   private isMirrored({ id, partitions }: GroupSample): boolean {
+    if (this.checkpoints.size === 0) return false;
     const isCopied = ({ topic, partition, committed }: GroupSample["partitions"][number]) =>
       this.checkpoints.has(toKey(id, topic, partition, committed));
     return partitions.some(isCopied) && partitions.every((row) => row.lag === 0n || isCopied(row));
