@@ -221,16 +221,24 @@ export class LockSearch {
   /**
    * Finds the locks of one database among several, without inspecting the keys of the others. Returns the last step, or
    * undefined if the rounds must do that: they remember what they have passed, and continue a huge database in later calls.
+   * @param tracker Its locks are not inspected again.
    */
-  async within(database: string, signal: AbortSignal, found: (lock: LockName) => void): Promise<Discovery | undefined> {
+  async within(
+    database: string,
+    tracker: Tracker | undefined,
+    signal: AbortSignal,
+    found: (lock: LockName) => void,
+  ): Promise<Discovery | undefined> {
     const isPart = await this.run(signal, async (source, inner) => {
       const { of, databases } = (await source.discover(COUNT_ONLY, inner)).coverage;
       const own = databases?.[database === source.database ? "" : database]?.of ?? 0;
       return of !== undefined && own < of && own <= this.budget.slice * this.budget.maxSlices;
     });
     if (!isPart) return undefined;
+    // What the rounds have passed is forgotten only by further rounds, which may never come.
+    const seen = tracker && { follows: tracker.follows.bind(tracker), conventions: tracker.conventions };
     return this.scan(signal, found, (source, cursor, inner) =>
-      source.discover({ ...this.request([], scanFilter(listGlobs(source.settings)), cursor), database }, inner),
+      source.discover({ ...this.request([], scanFilter(listGlobs(source.settings), seen), cursor), database }, inner),
     );
   }
 

@@ -116,7 +116,7 @@ export class LockMonitor extends Monitor<LockSnapshot> {
     let own: Discovery | undefined;
     if (patterns.length) own = await this.search.matching(patterns, database, signal, add);
     else if (prefix) own = await this.search.below(prefix, database, signal, found);
-    else if (database !== undefined) own = await this.search.within(database, signal, found);
+    else if (database !== undefined) own = await this.search.within(database, this.tracker, signal, found);
     if (!(own || patterns.length) || this.search.hasSkipped) this.search.again("call");
     const snapshot = await super.once(signal);
     const globs = patterns.map((pattern) => globber(encodeUtf8(pattern)));

@@ -44,7 +44,7 @@ export const isSideEntry = (name: string): boolean => SIDE_ENTRY.test(name);
 interface SeenNames {
   /** whether a lock of this name (binary text) is followed already */
   follows(lock: string, database?: string): boolean;
-  readonly passed: PassedNames;
+  readonly passed?: PassedNames;
   readonly conventions: readonly Convention[];
 }
 
@@ -58,7 +58,7 @@ export function scanFilter(patterns: readonly string[], seen?: SeenNames): ScanF
   const globs = patterns.map((pattern) => globber(encodeUtf8(pattern)));
   return {
     name(bytes, database) {
-      if (seen?.passed.has(bytes, database)) return "no";
+      if (seen?.passed?.has(bytes, database)) return "no";
       const name = binary(bytes);
       // A read-write lock of which only a reader's timeout was scanned is found by its own name.
       if (SIDE_ENTRY.test(name)) return "no";
@@ -86,7 +86,7 @@ export function scanFilter(patterns: readonly string[], seen?: SeenNames): ScanF
     },
     shape(found) {
       const worth = isLockShaped(found);
-      if (!worth) seen?.passed.add(found.name, found.database);
+      if (!worth) seen?.passed?.add(found.name, found.database);
       return worth;
     },
   };
