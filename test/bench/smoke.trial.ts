@@ -60,7 +60,7 @@ describe("npm run bench", function () {
   it("says what there is when it is asked for something else", async () => {
     const run = promisify(execFile)(process.execPath, ["scripts/bench.mjs", "mongo"]);
     await assert.rejects(run, (error: { stderr: string }) =>
-      /redis\|hdfs\|kafka\|lag\|locks\|recording\|decode\|search\|count\|tunnel\|neighbours\|start/.test(error.stderr),
+      names.every((name) => error.stderr.split(/[ |[]/).includes(name.replace(/:.*/, ""))),
     );
   });
 });

@@ -59,7 +59,7 @@ const EXPECTED: Readonly<Record<string, RegExp>> = {
   burst: /^FALLING_BEHIND burst /,
   drained_burst: HEALTHY,
   misspelled_topic: /^NO_COMMIT unwritten-topic .*may mean misspelled-topic/,
-  quiet_topic: HEALTHY,
+  quiet_topic: /^NO_COMMIT none complete .*none is waiting.* events:$/,
   blocked_rebalance: /^STALLED rebalance-waits .*waits for first#/,
   "blocked_rebalance.consumer": /^STALLED rebalance-waits .*waits for first#/,
   scaled_up: HEALTHY,
