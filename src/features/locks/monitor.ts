@@ -125,8 +125,8 @@ export class LockMonitor extends Monitor<LockSnapshot> {
       ...snapshot.missing,
       ...(own?.missing ?? []).filter((one) => !snapshot.missing.some((known) => isDeepStrictEqual(known, one))),
     ];
-    const hasScanned = own && (!patterns.length || patterns.some(isGlob));
-    return { ...snapshot, locks, missing, ...(hasScanned && { coverage: own.coverage }) };
+    const hasScanned = !patterns.length || patterns.some(isGlob);
+    return { ...snapshot, locks, missing, ...(own && hasScanned && { coverage: own.coverage }) };
   }
 
   private async read(signal: AbortSignal): Promise<LockSnapshot> {
