@@ -106,8 +106,13 @@ export class LockSearch {
     return this.size === undefined || this.size > this.budget.slice * this.budget.slices;
   }
 
+  /** The most keys that one step scans. */
+  private get maxKeys(): number {
+    return this.budget.slice * this.budget.maxSlices;
+  }
+
   private get isHuge(): boolean {
-    return this.size !== undefined && this.size > this.budget.slice * this.budget.maxSlices;
+    return this.size !== undefined && this.size > this.maxKeys;
   }
 
   /** Runs one step, and follows the names that it finds. A failure is added to `missing`. */
@@ -232,7 +237,7 @@ export class LockSearch {
     const isPart = await this.run(signal, async (source, inner) => {
       const { of, databases } = (await source.discover(COUNT_ONLY, inner)).coverage;
       const own = databases?.[database === source.database ? "" : database]?.of ?? 0;
-      return of !== undefined && own < of && own <= this.budget.slice * this.budget.maxSlices;
+      return of !== undefined && own < of && own <= this.maxKeys;
     });
     if (!isPart) return undefined;
     // What the rounds have passed is forgotten only by further rounds, which may never come.

@@ -59,7 +59,8 @@ export async function discoverNames(
 ): Promise<Discovery> {
   const state = stateIn(request.cursor);
   const servers = [...Map.groupBy(databases, ({ node }) => node).values()];
-  const isWanted = ({ database = request.home }: Scanned) => database === (request.database ?? database);
+  const isWanted = ({ database = request.home }: Scanned) =>
+    request.database === undefined || database === request.database;
   const scans = servers.map((some) => scanServer(some.filter(isWanted), state, request, signal));
   const parts = (await Promise.all(scans)).flat();
   const at = { ...state.at, ...Object.fromEntries(parts.map(({ server, cursor }) => [server.id, cursor])) };
