@@ -60,7 +60,9 @@ describe("npm run bench", function () {
   it("says what there is when it is asked for something else", async () => {
     const run = promisify(execFile)(process.execPath, ["scripts/bench.mjs", "mongo"]);
     await assert.rejects(run, (error: { stderr: string }) =>
-      names.every((name) => error.stderr.split(/[ |[]/).includes(name.replace(/:.*/, ""))),
+      /redis\|hdfs\|kafka\|lag\|locks\|recording\|decode\|search\|count\|fields\|masking\|tunnel\|neighbours\|start/.test(
+        error.stderr,
+      ),
     );
   });
 });
