@@ -40,7 +40,7 @@ import { readCountedDocuments } from "./query/counted-documents";
 import { assertOwnFilter } from "./query/own-filter";
 import { SearchedDocuments } from "./query/searched-documents";
 import { withLoggedForms } from "./search";
-import { withSearchStaleness, withStalenessGap } from "./staleness";
+import { watchStaleness, withStalenessGap } from "./staleness";
 import { collectionsPage, databaseNode, databasesPage, findCollection } from "./tree/collections";
 import { documentNode, searchedName } from "./tree/documents";
 import { collectionFacts, documentFacts } from "./tree/facts";
@@ -191,7 +191,10 @@ export async function openSession(connection: Connection, context: SessionContex
       await cursors.close();
     },
   } satisfies Session;
+  const { mode } = parseReadPreference(location);
+  const mayReadSecondary = mode !== "primary" || location.isDirect;
   const walk = new WalkSearch(session, {
+    ...(mayReadSecondary && { watch: (signal) => watchStaleness({ queries, mode, primary: primaryQueries }, signal) }),
     name: searchedName,
     counted: "mongodb.document",
     async hasFolder(address, signal) {
@@ -212,17 +215,12 @@ export async function openSession(connection: Connection, context: SessionContex
       return isCollection(target) ? readCountedDocuments(queries, target, request, decoder) : undefined;
     },
   });
-  const searchAny: SearchSource = {
+  const search: SearchSource = {
     async search(address, request, signal) {
       await noteCollation(queries, address, request.filter, signal);
       return walk.search(address, { ...request, filter: withLoggedForms(request.filter) }, signal);
     },
   };
-  const { mode } = parseReadPreference(location);
-  const mayReadSecondary = mode !== "primary" || location.isDirect;
-  const search = mayReadSecondary
-    ? withSearchStaleness(searchAny, { queries, mode, primary: primaryQueries })
-    : searchAny;
   // Members that respond but cannot serve this connection, as during an election, can still report their health.
   const firstRequest = session.check(opening).catch((error: unknown) => {
     if (!hasCode(error, "unavailable")) throw error;

@@ -1,10 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { BoundedMap } from "../../core/collections/bounded-map";
 import type { Gap } from "../../core/contract/coverage";
-import type { SearchSource } from "../../core/contract/search";
 import type { ExportPage } from "../../core/contract/transfer";
-import { gap, searchStatus } from "../../core/coverage";
+import { gap } from "../../core/coverage";
 import { text } from "../../core/text";
+import type { FindGap } from "../kit/search/walk-options";
 import { valueAt } from "./bson/elements";
 import { SECONDARY } from "./changes/source";
 import { ADMIN, type Queries } from "./client/queries";
@@ -31,11 +30,11 @@ export interface ReadMembers {
   readonly primary: Queries;
 }
 
-/** The gap of the member that is read now, if it lacks something that the primary had when the reading began. */
-type FindGap = (signal: AbortSignal) => Promise<Gap | undefined>;
-
-/** Begins a reading, and waits a moment for a secondary that is behind. */
-async function watchStaleness({ queries, mode, primary }: ReadMembers, signal: AbortSignal): Promise<FindGap> {
+/**
+ * Begins a reading, and waits a moment for a secondary that is behind. The result gives the gap of the member that is
+ * read then, if it lacks something that the primary had when the reading began.
+ */
+export async function watchStaleness({ queries, mode, primary }: ReadMembers, signal: AbortSignal): Promise<FindGap> {
   const first = await readMember(queries, signal);
   if (first?.kind !== "member")
     return async () => (first?.kind === "router" && !mode.startsWith("primary") ? ROUTED : undefined);
@@ -72,25 +71,6 @@ export async function* withStalenessGap(
   }
   const found = await findGap(signal);
   if (found) yield { lines: [], items: 0, gaps: [found] };
-}
-
-const MAX_WATCHED_SEARCHES = 256;
-
-/** Does the same for searches and counts. */
-export function withSearchStaleness(source: SearchSource, members: ReadMembers): SearchSource {
-  /** by the cursor of each search's next step */
-  const watches = new BoundedMap<string, FindGap>(MAX_WATCHED_SEARCHES);
-  return {
-    async search(address, request, signal) {
-      const findGap = watches.get(request.cursor ?? "") ?? (await watchStaleness(members, signal));
-      const step = await source.search(address, request, signal);
-      if (step.cursor) watches.set(step.cursor, findGap);
-      const found = await findGap(signal);
-      if (!found) return step;
-      const coverage = { ...step.coverage, gaps: [...step.coverage.gaps, found] };
-      return { ...step, ...searchStatus(coverage, step.cursor, step.state === "atEnd") };
-    },
-  };
 }
 
 /** `applied` is the timestamp of its newest oplog entry. */

@@ -8,6 +8,7 @@ import { freePort } from "../../../dev/servers/process";
 import { child, root } from "../../../src/core/address";
 import { SentLog } from "../../../src/core/contract/sent";
 import type { Session } from "../../../src/core/contract/system";
+import { compileFilter } from "../../../src/features/search/filter";
 import { documentsIn, isTrue, valueAt } from "../../../src/systems/mongodb/bson/elements";
 import { mongodb } from "../../../src/systems/mongodb/system";
 import { withCount } from "../../support/count";
@@ -103,6 +104,33 @@ describeMongodb("a replica set of real MongoDBs", () => {
 
   it("gives the rows of one read in pages at a secondary", () =>
     judgeMongodbPaging(`mongodb://${primary?.()}/?replicaSet=rs0&readPreference=secondary&w=2`, 4));
+
+  it("keeps the hits of a step that is canceled while it checks whether the secondary lags", async () => {
+    const documents = [1, 2, 3].map((_id) => ({ _id }));
+    await tellMongodb(servers[0]?.port ?? 0, "steps", { insert: "items", documents, writeConcern: { w: 2 } });
+    const port = servers[1]?.port ?? 0;
+    const tunnel = await new Tunnel(port).start();
+    const values = { url: `mongodb://${primary?.()}/?replicaSet=rs0&readPreference=secondary` };
+    await withPublishedPorts(mongodb, values, { [port]: tunnel.port }, async ({ search = assert.fail() }) => {
+      const items = child(root("p", "mongodb"), "steps", "items");
+      const request = { filter: compileFilter({ expression: "_id > 0" }), limit: 1, table: {} };
+      let step = await search.search(items, request, NEVER);
+      const hits = [...step.hits];
+      while (step.cursor) {
+        const next = { ...request, cursor: step.cursor };
+        const cancel = new AbortController();
+        tunnel.rewrite = (response) => {
+          if (response.includes("lastWrite")) cancel.abort();
+          return response;
+        };
+        await assert.rejects(search.search(items, next, cancel.signal), { code: "cancelled" });
+        step = await search.search(items, next, NEVER);
+        hits.push(...step.hits);
+      }
+      const found = hits.map(({ item }) => JSON.parse(item.text("value") ?? ""));
+      assert.deepEqual([found.toSorted((a, b) => a._id - b._id), step.coverage.gaps], [documents, []]);
+    }).finally(() => tunnel.stop());
+  });
 
   it("is marked at its primary, or says that it was not", async () => {
     assert.ok(secondary);

@@ -1,5 +1,6 @@
 import type { Address } from "../../../core/address";
 import type { Constraint } from "../../../core/contract/constraint";
+import type { Gap } from "../../../core/contract/coverage";
 import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { DocumentPart } from "../../../core/contract/document";
 import type { SearchedItem, SearchFilter, SearchRequest, SearchSink, TableResult } from "../../../core/contract/search";
@@ -66,6 +67,9 @@ export interface ItemPage extends Page {
 /** Lists one folder in one pass, and may keep state between its pages. It can be called again after a rejection. */
 export type ReadItems = (request: ItemRequest, signal: AbortSignal) => Promise<ItemPage>;
 
+/** Asks the server what a reading lacks so far. */
+export type FindGap = (signal: AbortSignal) => Promise<Gap | undefined>;
+
 export interface WalkOptions {
   /** The trace that reading this many contents leaves on the server; undefined if there is none. */
   readonly trace?: (contents: number, isCount: boolean) => Text | undefined;
@@ -81,6 +85,11 @@ export interface WalkOptions {
   readonly repeats?: (node: Node) => boolean;
   /** Describes data on the server that no document contains. It makes every search incomplete. */
   readonly unsearched?: Text;
+  /**
+   * Runs before the first step, and its result at the end of each. Do not check after a step instead: a cancellation
+   * would then lose its hits.
+   */
+  readonly watch?: (signal: AbortSignal) => Promise<FindGap>;
   /** The name that is searched, if it is not the last segment of the row's address. */
   readonly name?: (node: Node) => Uint8Array;
   /** The kind of the rows that a count includes, if the system has others with a document. */

@@ -15,6 +15,7 @@ import { toRelativePath } from "./listings/rows";
 import type { Pass } from "./skipped";
 import { Tally } from "./tally";
 import { TimeOrder } from "./time-order";
+import type { FindGap } from "./walk-options";
 import { adaptFilter, type WalkPlan } from "./walk-plan";
 
 /** A step begins no further request after this time, so that progress and hits are drawn. It abandons none. */
@@ -36,6 +37,7 @@ export class Walk {
   private readonly contents: ContentQueue;
   private readonly timeOrder: TimeOrder | undefined;
   private lister: Lister;
+  private findGap: FindGap | undefined;
   private hasAsked = false;
   private isOver = false;
   private table: TableResult | undefined;
@@ -65,7 +67,9 @@ export class Walk {
   private async run(request: SearchRequest, signal: AbortSignal): Promise<SearchStep & { readonly isOver: boolean }> {
     const { tally } = this;
     const before = tally.work;
+    this.findGap ??= await this.plan.options.watch?.(signal);
     const question = await this.advance(request, signal);
+    const found = await this.findGap?.(signal);
     // Nobody receives the result of a canceled step, so its hits are kept for the next one.
     throwIfAborted(signal);
     this.timeOrder?.sortHits(this.hits);
@@ -75,7 +79,7 @@ export class Walk {
       hits,
       searched: tally.listRanges(this.reads, this.isOver),
       progress: tally.describeProgress(this.reads, this.isOver),
-      ...searchStatus(tally.toCoverage(this.explainRest(question, isOver), this.refusedTrace), undefined),
+      ...searchStatus(tally.toCoverage(this.explainRest(question, isOver), this.refusedTrace, found), undefined),
       ...(question?.kind === "trace" && { asksAboutTrace: true }),
       read: { records: tally.work.count - before.count, bytes: tally.work.bytes - before.bytes },
       ...(this.table && { table: this.table }),
