@@ -2,11 +2,11 @@ import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 
 /** A server that speaks first and then echoes, under a name that only the far side of a route resolves. */
-export async function startFarServer() {
+export async function startFarServer(greeting = "hello ") {
   let accepted = 0;
   const server = createServer((socket) => {
     accepted++;
-    socket.on("error", () => {}).write("hello ");
+    socket.on("error", () => {}).write(greeting);
     socket.pipe(socket);
   });
   await once(server.listen(0, "127.0.0.1"), "listening");

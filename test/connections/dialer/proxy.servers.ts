@@ -61,11 +61,14 @@ for (const protocol of ["http", "socks5"] as const)
       assert.equal(far.accepted(), before);
     });
 
-    it("reports a server that is no proxy", () =>
-      assert.rejects(dialerFor(`${protocol}://127.0.0.1:${far.port}`).dial(far, NEVER), {
-        code: "protocol",
-        field: "proxy",
-      }));
+    it("reports a server that is no proxy", async () => {
+      const dialThrough = ({ port }: FarServer) => dialerFor(`${protocol}://127.0.0.1:${port}`).dial(far, NEVER);
+      // Node 26 reports a greeting that arrives before an HTTP request as a closed connection.
+      await assert.rejects(dialThrough(far), { message: /^Could not connect to .*proxy/, field: "proxy" });
+      // The echo of a SOCKS request would be a valid response.
+      const other = await startFarServer(protocol === "http" ? "" : "hello ");
+      await assert.rejects(dialThrough(other).finally(other.stop), { code: "protocol", field: "proxy" });
+    });
 
     it("applies only to HTTP if it is the editor's", async () => {
       const dialer = dialerFor("", undefined, { url: proxy.url.replace("@", `:${login.password}@`) });

@@ -139,9 +139,12 @@ export function describeIdentifiers(port: () => number): void {
         assert.deepEqual(await search("logged", { text }), [4], text);
       for (const text of ["Decimal128('1234.51')", "Long('500000000')", "2026-03-04 10:30:06"])
         assert.deepEqual(await search("logged", { text }), [], text);
+      // The reference is an object, which may stand for a time in any notation, and so is reported as skipped.
+      const searchScalars = (text: string) => search("logged", { expression: `value.v != 5 and value.x = "${text}"` });
       for (const [v, [plain = ""] = []] of logged.slice(0, 4).entries())
-        assert.deepEqual(await search("logged", { expression: `value.x = "${plain}"` }), [v], plain);
-      assert.deepEqual(await search("logged", { expression: 'value.x = "2026-03-04 18:30:05+08:00"' }), [4]);
+        assert.deepEqual(await searchScalars(plain), [v], plain);
+      assert.deepEqual(await searchScalars("2026-03-04 18:30:05+08:00"), [4]);
+      await assert.rejects(search("logged", { expression: 'value.x = "2026-03-04"' }), /1 item was skipped/);
       const reference = /'(\w{24})'/.exec(logged[5]?.[0] ?? "")?.[1];
       assert.deepEqual(await search("logged", { expression: `value.x.$id = "${reference}"` }), [5]);
       const filter = `{ x: "${logged[0]?.[0]}" }`;

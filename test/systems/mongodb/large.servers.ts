@@ -254,9 +254,11 @@ describeMongodb("many documents in a real MongoDB", () => {
         assert.equal(coverage.read, COUNT);
         // The server counts each document and its index entry, which is read once more to find the end of a range.
         assert.ok((await looked()) - before < 3.1 * COUNT);
-        assert.deepEqual(listGroups(await count("mongodb/large/viewed", { by: ["rest"], limit: 1 })), [
-          [0, 143 * THOUSANDS],
-        ]);
+        // Of the numbers below 1,000, 142 leave 6 when divided by 7, and 143 each other remainder.
+        assert.deepEqual(
+          listGroups(await count("mongodb/large/viewed", { by: ["rest"] })),
+          [143, 143, 143, 143, 143, 143, 142].map((each, rest) => [rest, each * THOUSANDS]),
+        );
       });
     });
   });

@@ -41,7 +41,7 @@ describe("a master that Sentinels watch", () => {
     ]) {
       await withSession(values, {}, async (session) => {
         assert.equal(facts(await session.check(NEVER)).Mode, "sentinel");
-        assert.deepEqual(rowsOf(await allRows(session, ROOT)), ["db0: 0 keys", "db2: 0 keys"]);
+        assert.deepEqual(rowsOf(await allRows(session, ROOT)), ["db0: 0 keys", "db2: 0 keys · default"]);
       });
     }
   });

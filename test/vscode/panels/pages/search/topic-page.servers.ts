@@ -266,8 +266,9 @@ describe("the page of a topic", () => {
     await clock.pass(FACTS_DELAY_MS);
     await says(/600 records/);
     await charts(200, "unasked");
-    // The search and the facts each ask for the two ends of the log, and the search for its latest time.
-    assert.equal(listSent().match(/ListOffsets/g)?.length, 5);
+    // The search, the facts and the sample that tells four-byte keys from numbers each ask for the two ends of the log,
+    // and the search for its latest time.
+    assert.equal(listSent().match(/ListOffsets/g)?.length, 7);
     page.more?.(WHOLE_HISTOGRAM);
     await charts(600);
     assert.deepEqual(clock.pending, []);
