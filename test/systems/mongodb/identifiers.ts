@@ -139,7 +139,9 @@ export function describeIdentifiers(port: () => number): void {
         assert.deepEqual(await search("logged", { text }), [4], text);
       for (const text of ["Decimal128('1234.51')", "Long('500000000')", "2026-03-04 10:30:06"])
         assert.deepEqual(await search("logged", { text }), [], text);
-      // The reference is an object, which may stand for a time in any notation, and so is reported as skipped.
+      for (const [v, [plain = ""] = []] of logged.slice(0, 2).entries())
+        assert.deepEqual(await search("logged", { expression: `value.x = "${plain}"` }), [v], plain);
+      // The longs may be times too. The reference is an object, which may stand for a time, and so is reported as skipped.
       const searchScalars = (text: string) => search("logged", { expression: `value.v != 5 and value.x = "${text}"` });
       for (const [v, [plain = ""] = []] of logged.slice(0, 4).entries())
         assert.deepEqual(await searchScalars(plain), [v], plain);
