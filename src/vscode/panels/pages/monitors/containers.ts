@@ -74,8 +74,8 @@ export function writeContainers(
   const columns = [
     write.column("container", text("Container"), { grow: 2, minWidth: 110, essential: true, isName: true }),
     write.column("state", text("State"), { grow: 1, minWidth: 90, essential: true }),
-    write.column("started", inSense("process", text("Started")), { grow: 1, minWidth: 90, priority: 3 }),
-    write.column("role", text("Role"), { grow: 3, minWidth: 120, priority: 2 }),
+    write.column("started", inSense("process", text("Started")), { grow: 1, minWidth: 90, priority: 2 }),
+    write.column("role", text("Role"), { grow: 3, minWidth: 100, priority: 3 }),
     write.column("log", text("Log"), { minWidth: 84, grow: 0, essential: true, sortable: false }),
   ];
   const filled = columns.filter(({ id }) => rows.some(({ cells }) => cells[id] !== undefined));
