@@ -10,6 +10,7 @@ import { chooseFromMenu } from "../workbench/pointer";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { type SharedWorkbench, useSharedWindow, WORKSPACE } from "../workbench/shared-window";
 import { TreeView } from "../workbench/tree-view";
+import { SearchPanel } from "./search-panel";
 
 // The actions under test avoid `runCommand` and `menu`, which would repeat a lost one.
 describe("the sidebar beside a program that keeps writing", () => {
@@ -74,6 +75,18 @@ describe("the sidebar beside a program that keeps writing", () => {
     await view.find(["cart:", "eve"]);
     await chooseFromMenu(workbench.page, "Copy Address");
     await workbench.clipboard("cluster://dev/redis/0/motto");
+  });
+
+  it("opens the page of a row that is clicked before the window has received its repaint", async () => {
+    await waitForRepaint();
+    // A blocked window stands for a slow link to the extension host, which repaints the count meanwhile.
+    await workbench.page.evaluate(`{
+      const labels = [...document.querySelectorAll(".sidebar .monaco-list-row .label-name")];
+      for (const end = Date.now() + 5000; Date.now() < end; );
+      labels.find((label) => label.textContent === "db0").dispatchEvent(new MouseEvent("click", { bubbles: true }));
+    }`);
+    await new SearchPanel(workbench).has("the keys", (rows) => rows.length > 0);
+    await workbench.runCommand("View: Close All Editors");
   });
 
   it("remembers what was expanded in a collapsed connection, but not after Collapse All", async () => {

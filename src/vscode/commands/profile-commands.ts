@@ -135,8 +135,7 @@ export function profileCommands(
     setPassword: onConnection(async (connection) => (await setup()).setPassword(connection)),
     showSent: onConnection((connection) => sent.show(connection)),
     lookOnLocalhost: () => addAndReveal((setup) => setup.findLocalServers(offer)),
-    showContainers: async (given?: string) => {
-      const key = given ?? (await offer.load()).selectedTest;
+    showContainers: async (key?: string) => {
       if (key === undefined) return;
       const name = await (await offer.loadRunning()).open(key, new AbortController().signal);
       const profile = profiles.byId(name);

@@ -1,8 +1,9 @@
 import { commands, type TreeDataProvider } from "vscode";
 import { guardChildrenInTransit } from "./children-in-transit";
 import { guardFirstLoad } from "./first-load";
+import { type DirectTree, guardClicks } from "./lasting-clicks";
 
-/** Keeps repaints away from the rows that are on their way to the window, at every level of a tree. */
-export const guardTree = <Row>(tree: TreeDataProvider<Row>): TreeDataProvider<Row> =>
+/** Keeps repaints from losing clicks, and the rows that are on their way to the window, at every level of a tree. */
+export const guardTree = <Row extends object>(tree: DirectTree<Row>): TreeDataProvider<Row> =>
   // VS Code's `noop` command runs in the window, and messages arrive there in order.
-  guardFirstLoad(guardChildrenInTransit(tree, () => commands.executeCommand("noop")));
+  guardFirstLoad(guardChildrenInTransit(guardClicks(tree, commands), () => commands.executeCommand("noop")));

@@ -87,8 +87,7 @@ function buildTestRow({ key, name, startedAt, servers }: ServerGroup): TreeItem 
       l10n.t("Click to show these servers while they run. They are read-only, and are not saved."),
       ...containers,
     ].join("\n"),
-    // The command reads the selection: VS Code discards arguments at each repaint of the age, which would lose a click.
-    command: { command: `${SECTION}.showContainers`, title: label },
+    command: { command: `${SECTION}.showContainers`, title: label, arguments: [key] },
   };
 }
 

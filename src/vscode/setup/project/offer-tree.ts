@@ -10,7 +10,8 @@ import {
 import { same } from "../../../core/collections/same";
 import { pause } from "../../../core/deadline";
 import { SECTION } from "../../settings";
-import { guardFirstLoad, VIEW_DELAY_MS } from "../../tree/first-load";
+import { VIEW_DELAY_MS } from "../../tree/first-load";
+import { guardTree } from "../../tree/guarded-tree";
 
 export const OFFER_VIEW = `${SECTION}.offerView`;
 
@@ -35,7 +36,7 @@ export class OfferTree implements Disposable {
 
   constructor() {
     this.view = window.createTreeView(OFFER_VIEW, {
-      treeDataProvider: guardFirstLoad<OfferRow>({
+      treeDataProvider: guardTree<OfferRow>({
         getChildren: () => {
           if (this.isEmpty) void setShown(false);
           return this.rows;

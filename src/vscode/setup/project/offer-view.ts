@@ -62,12 +62,6 @@ export class OfferView implements Disposable {
     ];
   }
 
-  /** The key of the test whose row is selected. */
-  get selectedTest(): string | undefined {
-    const id = this.tree.view.selection[0]?.item.id;
-    return this.offer.tests.find(({ key }) => key === id)?.key;
-  }
-
   /** Nobody has asked for this, so a failure is only logged. */
   refresh(): void {
     if (this.isDisposed) return;
