@@ -222,6 +222,14 @@ describe("the table of a search", () => {
     assert.equal((await table(snapshot([], { searched, state: "paused" }))).summary, "Incomplete");
   });
 
+  it("claims no share while it is within its first key or file", async () => {
+    const findShare = async (to: bigint, of: bigint) => {
+      const searched = [{ what: "scans", address: TOPIC, from: 0n, to, of }];
+      return (await table(snapshot([], { searched, state: "searching" }))).search?.places[0]?.progress;
+    };
+    assert.deepEqual([await findShare(0n, 1n), await findShare(1n, 4n)], [undefined, 0.25]);
+  });
+
   it("says what a live search waits for", () => {
     const searched = [{ what: "orders/2", address: TOPIC, from: 0n, to: 0n }];
     const noRows = (more: Partial<SearchSnapshot>) => searchFrame(english(), false, snapshot([], more)).noRows;

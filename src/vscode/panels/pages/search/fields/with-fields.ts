@@ -10,6 +10,7 @@ import { NO_ROWS } from "../../../frame/kind";
 import { TableWriter } from "../../../frame/table-writer";
 import type { PageTab, TabbedKind } from "../../../frame/tabs/select-tab";
 import { pickConditions } from "../reading/queries";
+import { findReadShare } from "../rows/read-share";
 import { exportCoverage, listProblems, searchView } from "../rows/search-view";
 import { getUnitWords } from "../rows/units";
 import type { FieldsHost, FoundFields } from "./fields-search";
@@ -101,9 +102,6 @@ function createTab<S>(first: PageTab<S>, source: FieldsSource<S>): PageTab<WithF
 function describeFound(found: FoundFields, countItems = getUnitWords(found.unit).count): FieldsSnapshot {
   const { summary, state, places, wanted: query } = found;
   const { from, to, partitions, statement, pattern } = query;
-  const ranges = places.flatMap(({ searched }) => searched);
-  const all = ranges.reduce((sum, { of = 0n }) => sum + of, 0n);
-  const read = ranges.reduce((sum, range) => sum + range.to - range.from, 0n);
   const gaps = exportCoverage(found).gaps.filter((one) => one.state !== "scanning");
   return {
     summary,
@@ -112,6 +110,6 @@ function describeFound(found: FoundFields, countItems = getUnitWords(found.unit)
     items: countItems(summary.items),
     isFiltered:
       hasConditions(pickConditions(query)) || Boolean(from || to || partitions || statement || pattern || found.hidden),
-    progress: all > 0n ? Number(read) / Number(all) : undefined,
+    progress: findReadShare(places.flatMap(({ searched }) => searched)),
   };
 }

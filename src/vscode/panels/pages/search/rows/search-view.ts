@@ -13,6 +13,7 @@ import { writeFailureLink, writeReachLink } from "../../../frame/failure-link";
 import type { TableWriter } from "../../../frame/table-writer";
 import type { PlacesSnapshot } from "../reading/snapshot";
 import { findPatternHint } from "./pattern-hint";
+import { findReadShare } from "./read-share";
 import { getUnitWords } from "./units";
 
 /** hits whose fields are offered for columns and conditions */
@@ -104,8 +105,7 @@ export async function searchView(
   return {
     places: places.map((place) => {
       const { address, searched, state, progress, canContinue, origin } = place;
-      let [read, all] = [0n, 0n];
-      for (const { from, to, of = 0n } of searched) [read, all] = [read + to - from, all + of];
+      const share = findReadShare(searched);
       // The summary has the limit of a single place, and the strip below it has the failure.
       const reason = places.length === 1 ? place.why : placeWarning(place, order);
       const link = reason && (place.failure?.link ?? searched.find((range) => range.link)?.link);
@@ -115,7 +115,7 @@ export async function searchView(
         label: path ? `${address.connection} › ${path}` : address.connection,
         state,
         text: progress ? write.say(origin ? text("{0} · {1}", origin.label, progress) : progress) : "",
-        ...(all > 0n ? { progress: Number(read) / Number(all) } : {}),
+        ...(share === undefined ? {} : { progress: share }),
         ...(reason ? { why: write.say(reason) } : {}),
         ...writeFailureLink(link, (title) => write.say(title)),
         ...writeReachLink(reason, (title) => write.say(title), address),
