@@ -109,10 +109,10 @@ function start(context: ExtensionContext): ClusterObserverApi {
   };
   const dropped = (edit: Edit, row: Row, answers: Answers) => editor.run(edit, [addressOfRow(row)], answers);
   const favorites = new Favorites(context.globalState);
-  const favoriteHost = { extension: context, services, favorites, features, reveal };
-  const openLink = (link: Link) => followLink({ ...favoriteHost, sidebar }, link);
   const drop = new FileDrop(dropped, log);
   const sidebar: Sidebar = new Sidebar(services, { features, favorites, state: context.workspaceState, drop });
+  const favoriteHost = { extension: context, services, favorites, features, sidebar };
+  const openLink = (link: Link) => followLink(favoriteHost, link);
   const offer = new OfferLoader(services, sidebar.view);
   const sent = new SentView(observer);
   context.subscriptions.push(

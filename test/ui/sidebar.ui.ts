@@ -168,13 +168,15 @@ describe("the sidebar", () => {
     }
   });
 
-  it("has favorites as its first rows", async () => {
+  it("has favorites as its first rows, which open their documents and pages", async () => {
     await view.expand("Redis", "db0");
     await view.menu(["Redis", "db0", "motto"], "Add to Favorites");
     await view.menu(["Redis", "db0", "cart:"], "Add to Favorites");
     await eventually(async () => assert.deepEqual((await listLabels()).slice(0, 3), ["motto", "cart:", "Overview"]));
     await click("motto");
     await workbench.editorText("first");
+    await click("cart:");
+    await showsTab(/Prefix: cart:/);
     await view.find(["Redis", "db0", "cart:"]);
     await workbench.picture("sidebar-favorites");
     await view.action("motto", "Remove from Favorites");

@@ -1,15 +1,17 @@
 import { l10n, window } from "vscode";
 import type { StoredFavorite } from "../../connections/stored";
-import { type Address, formatAddress, parseAddress } from "../../core/address";
+import { formatAddress, parseAddress } from "../../core/address";
 import { shown } from "../../core/bytes";
 import { Failure } from "../../core/failure";
 import { text } from "../../core/text";
 import { findSystem } from "../../systems/index";
 import { type Command, requireRow } from "../command-kit/command";
+import { goTo } from "../command-kit/go-to";
 import { localize } from "../localize";
 import { confirmDone } from "../notifications";
 import type { FavoriteRow } from "../tree/favorite-rows";
 import { addressOfRow, connectionOf, type Row } from "../tree/rows";
+import type { Sidebar } from "../tree/sidebar";
 import { openRow } from "../uris";
 import type { Favorite } from "./favorites";
 import type { SearchHost } from "./search-commands";
@@ -17,7 +19,7 @@ import type { SearchHost } from "./search-commands";
 export const loadSearchCommands = () => import("./search-commands");
 
 export interface FavoriteHost extends SearchHost {
-  reveal(address: Address): Promise<void>;
+  readonly sidebar: Sidebar;
 }
 
 export function favoriteCommands(host: FavoriteHost): Record<string, Command> {
@@ -55,7 +57,7 @@ function toFavorite(row: Row): StoredFavorite {
 
 export async function openFavorite(host: FavoriteHost, favorite: Favorite): Promise<void> {
   if (favorite.shared) return (await loadSearchCommands()).openSharedSearch(host, favorite.shared);
-  const { services, features, reveal } = host;
+  const { services, features, sidebar } = host;
   const address = parseAddress(favorite.address);
   // The address of Find Everywhere is that of a profile.
   const isKnown =
@@ -73,5 +75,5 @@ export async function openFavorite(host: FavoriteHost, favorite: Favorite): Prom
     const mayBeCollection = findSystem(services.observer.connection(address)?.system ?? "")?.offers?.entries;
     const node = mayBeCollection && (await services.observer.find(address, new AbortController().signal));
     await openRow(node ?? { address, opens: favorite.opensEntries ? "entries" : undefined });
-  } else await reveal(address);
+  } else await goTo(sidebar, address);
 }
