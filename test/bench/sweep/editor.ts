@@ -41,6 +41,14 @@ export function driveEditor(workbench: OpenedWorkbench): Interface {
     if (answer) await workbench.quickInput.answer(answer);
     if (tab) await workbench.panelFrame().getByRole("tab", { name: tab }).click();
   };
+  const waitUntilShown = async (shows: RegExp) => {
+    const frame = workbench.panelFrame();
+    // Fields pauses after ten seconds.
+    const [done, rest] = [frame.getByText(shows), frame.getByRole("button", { name: "Read the Rest" })];
+    await done.or(rest).first().waitFor();
+    if (await rest.isVisible()) await rest.click();
+    await done.first().waitFor();
+  };
   return async (operation, { path, editor, shows, query = "" }) => {
     if (!editor) return undefined;
     await workbench.runCommand("View: Close All Editors");
@@ -54,7 +62,7 @@ export function driveEditor(workbench: OpenedWorkbench): Interface {
       await waitForQuiet();
     }
     for (const step of editor) await take(step);
-    if (shows) await workbench.panelFrame().getByText(shows).first().waitFor();
+    if (shows) await waitUntilShown(shows);
     const cpuMs = (await waitForQuiet()) - before;
     await workbench.picture(`sweep-${operation}-${path.replace(/\W+/g, "-")}`);
     const peakKB = /VmHWM:\s*(\d+)/.exec(readFileSync(`${host}/status`, "utf8"))?.[1];
