@@ -19,7 +19,7 @@ jobs:
   # A third runs the trials of the benchmarks and of RabbitMQ.
   linux:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 180
     strategy:
       fail-fast: false
       matrix:
