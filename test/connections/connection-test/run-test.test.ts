@@ -4,8 +4,6 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer, type Server, type Socket } from "node:net";
 import { createServer as createSecureServer } from "node:tls";
-import { setFlagsFromString } from "node:v8";
-import { runInNewContext } from "node:vm";
 import { Authority } from "../../../dev/servers/certificates";
 import { createAccess } from "../../../src/connections/access";
 import { prepareTest, runConnectionTest } from "../../../src/connections/connection-test/run-test";
@@ -15,6 +13,7 @@ import { Failure, isFailure } from "../../../src/core/failure";
 import { english, render, text, verbatim } from "../../../src/core/text";
 import { kafka } from "../../../src/systems/kafka/system";
 import { redis } from "../../../src/systems/redis/system";
+import { collectGarbage } from "../../support/collect-garbage";
 import { fieldsOf, line, said, tested } from "./tested";
 
 const NEVER = new AbortController().signal;
@@ -212,11 +211,8 @@ describe("examine", () => {
     it("gives up a port that is mute in TLS as well, whatever the garbage collector does", async () => {
       const port = await listen(createServer());
       timeout = 2_000;
-      setFlagsFromString("--expose-gc");
-      const collect: unknown = runInNewContext("gc");
-      assert.ok(typeof collect === "function");
       // A signal that nothing else holds is collected with its timer, and never aborts.
-      const collector = setInterval(() => collect(), 20);
+      const collector = setInterval(() => collectGarbage(), 20);
       try {
         const failure = new Failure({ code: "timeout", what: text("{0} did not answer.", "Redis") });
         const found = await steps(redis, { url: `redis://127.0.0.1:${port}` }, failure);

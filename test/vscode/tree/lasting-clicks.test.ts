@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
 import { setImmediate } from "node:timers/promises";
-import { setFlagsFromString } from "node:v8";
-import { runInNewContext } from "node:vm";
 import { guardClicks } from "../../../src/vscode/tree/lasting-clicks";
+import { collectGarbage } from "../../support/collect-garbage";
 import { eventually } from "../../support/eventually";
 
 interface Row {
@@ -34,13 +33,6 @@ function buildTree(command = "show") {
   };
 }
 
-async function collectGarbage() {
-  setFlagsFromString("--expose-gc");
-  await setImmediate();
-  runInNewContext("gc")();
-  await setImmediate();
-}
-
 describe("a click on a row that is repainted", () => {
   it("needs no arguments from the window, and uses the newest ones", async () => {
     const { paint, click, registered } = buildTree();
@@ -60,7 +52,9 @@ describe("a click on a row that is repainted", () => {
     const { load, click, registered } = buildTree();
     const ids = [await load(), await load(), await load()];
     await eventually(async () => {
-      await collectGarbage();
+      await setImmediate();
+      collectGarbage();
+      await setImmediate();
       assert.deepEqual([...registered.keys()], ids.slice(1));
     });
     assert.deepEqual(await Promise.all(ids.map(click)), [undefined, "show load 2", "show load 3"]);
