@@ -19,7 +19,7 @@ jobs:
   # A third runs the trials of the benchmarks and of RabbitMQ.
   linux:
     runs-on: ubuntu-latest
-    timeout-minutes: 180
+    timeout-minutes: ${{ matrix.command == '.ci/run' && 90 || 180 }}
     strategy:
       fail-fast: false
       matrix:
