@@ -3,7 +3,7 @@ import { guardChildrenInTransit } from "./children-in-transit";
 import { guardFirstLoad } from "./first-load";
 import { type DirectTree, guardClicks } from "./lasting-clicks";
 
-/** Keeps repaints from losing clicks, and the rows that are on their way to the window, at every level of a tree. */
+/** Protects the commands of rows, and the rows that are on their way to the window, from repaints at every level. */
 export const guardTree = <Row extends object>(tree: DirectTree<Row>): TreeDataProvider<Row> =>
   // VS Code's `noop` command runs in the window, and messages arrive there in order.
   guardFirstLoad(guardChildrenInTransit(guardClicks(tree, commands), () => commands.executeCommand("noop")));
