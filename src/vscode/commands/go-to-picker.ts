@@ -71,8 +71,11 @@ class GoToPicker {
   /** Absent if there is only one profile. */
   private readonly profileName: string | undefined;
   private asking = new AbortController();
+  private favorites: Item[] = [];
   private found = new Map<string, Item>();
   private notes: Item[] = [];
+  /** The item that the user has moved to. `activeItems` can still have one that was merely first in an earlier list. */
+  private chosen: Item | undefined;
   /** Set while an Enter waits for the servers, since a longer name that is already listed may not be meant. */
   private onSettled: (() => void) | undefined;
 
@@ -101,11 +104,12 @@ class GoToPicker {
         box.hide();
       };
       const take = (item: Item | undefined) => item?.open && end(item);
+      box.onDidChangeActive(([active]) => {
+        this.chosen = active === box.items[0] ? undefined : active;
+      });
       box.onDidAccept(() => {
-        // Enter may arrive with the active item of an earlier list.
-        const active = box.items.find((item) => item === box.activeItems[0]) ?? box.items[0];
-        if (active === box.items[0] && !this.isSettled) this.onSettled = () => take(box.items[0]);
-        else take(active);
+        if (this.chosen || this.isSettled) take(this.chosen ?? box.items[0]);
+        else this.onSettled = () => take(box.items[0]);
       });
       box.onDidTriggerButton(() => end(box.value));
       box.onDidChangeValue(() => this.search());
@@ -133,6 +137,8 @@ class GoToPicker {
     this.asking.abort();
     this.asking = new AbortController();
     this.onSettled = undefined;
+    this.chosen = undefined;
+    this.favorites = this.listFavorites();
     this.found = new Map();
     this.notes = [];
     const link = parseTypedLink(typed);
@@ -180,7 +186,8 @@ class GoToPicker {
   private add(connection: Connection, places: readonly FoundPlace[]): void {
     for (const { address, label, role } of orderPlaces(places, this.typed).slice(0, MAX_LISTED)) {
       const id = formatAddress(address);
-      if (this.found.has(id) && label !== this.typed) continue;
+      const listed = this.found.get(id);
+      if (listed && (label !== this.typed || listed.name === label)) continue;
       this.found.set(id, {
         name: label,
         label: escapeMarkup(shown(label)),
@@ -193,9 +200,9 @@ class GoToPicker {
     }
   }
 
-  private show(): void {
-    const { box, host, typed } = this;
-    const favorites = host
+  private listFavorites(): Item[] {
+    const { host, typed } = this;
+    return host
       .listFavorites()
       .filter(({ label }) => hasWords(label, typed))
       .map((favorite) => ({
@@ -205,7 +212,11 @@ class GoToPicker {
         alwaysShow: true,
         open: () => host.openFavorite(favorite),
       }));
-    const all = [...favorites, ...this.found.values()].map((item) => ({ item, label: item.name }));
+  }
+
+  private show(): void {
+    const { box, chosen, typed } = this;
+    const all = [...this.favorites, ...this.found.values()].map((item) => ({ item, label: item.name }));
     const items = orderPlaces(all, typed)
       .slice(0, MAX_LISTED)
       .map(({ item }) => item);
@@ -220,10 +231,10 @@ class GoToPicker {
           },
         ]
       : [];
-    // An answer that comes late must not move the user's choice.
-    const chosen = box.activeItems.filter((item) => item !== box.items[0] && items.includes(item));
     box.items = [...items, ...nothing, ...this.notes];
-    if (chosen.length) box.activeItems = chosen;
+    // An answer that comes late must not move the user's choice.
+    if (chosen && items.includes(chosen)) box.activeItems = [chosen];
+    else this.chosen = undefined;
     if (!this.isSettled) return;
     this.onSettled?.();
     this.onSettled = undefined;
