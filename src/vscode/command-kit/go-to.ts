@@ -116,7 +116,9 @@ export async function goTo(sidebar: Sidebar, address: Address): Promise<void> {
   const node = row.type === "node" ? row.node : undefined;
   const isEntry = formatAddress(address) !== rowId(row) && !node?.expandable;
   const page = node && !isEntry && buildPageCommand(node);
-  if (sidebar.view.visible || !(page || (node?.readable && !node.expandable))) await sidebar.reveal(address, signal);
+  if (!(page || (node?.readable && !node.expandable))) await sidebar.reveal(address, signal);
+  // VS Code can lose the row, which is no reason to keep its page closed.
+  else if (sidebar.view.visible) await sidebar.reveal(address, signal).catch(() => {});
   if (page)
     await editorCommands.executeCommand(
       page.command,

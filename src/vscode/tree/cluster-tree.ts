@@ -382,7 +382,8 @@ export class ClusterTree implements Disposable {
       const known = inPlace && ids.includes(rowId(inPlace)) ? inPlace : undefined;
       const row = known ?? branch.pin((step === whole && wanted) || (await find(step)));
       if (inPlace && !known) this.prune(parent);
-      if (!known) this.changed.fire(parent);
+      // Another reveal may be delaying the repaint that adds the row.
+      if (this.delayed.delete(parent) || !known) this.changed.fire(parent);
       parent = row;
     }
     return parent;
@@ -523,7 +524,9 @@ export class ClusterTree implements Disposable {
       visible: () => this.isInSight(parent),
       changed: (changed) => {
         this.prune(changed);
-        this.changed.fire(changed);
+        // A reveal expands the rows above its own, which loads their levels again.
+        if (this.revealing) this.delayed.add(changed);
+        else this.changed.fire(changed);
       },
     });
     this.branches.set(parent, branch);
