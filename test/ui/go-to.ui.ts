@@ -89,12 +89,13 @@ describe("one way in, and searches that a team shares", () => {
 
   it("lists the topics and keys of a typed text, and opens one", async () => {
     const { quickInput } = workbench;
-    await workbench.page.keyboard.press("Control+Shift+Alt+G");
-    await quickInput.asks("Go to");
+    await openBox();
     await quickInput.type("no/such/path");
     await eventually(async () => assert.deepEqual(await quickInput.choices(), ["Nothing with this name was found."]));
     await quickInput.cancel();
-    await openBox();
+    // The shortcut does nothing until the extension is active.
+    await workbench.page.keyboard.press("Control+Shift+Alt+G");
+    await quickInput.asks("Go to");
     await quickInput.type("goto.ri");
     await eventually(async () => assert.deepEqual(await quickInput.choices(), [TOPIC, KEY]));
     await workbench.picture("go-to");
