@@ -2,10 +2,11 @@
 
 import assert from "node:assert/strict";
 import { commands, type QuickPick, type QuickPickItem, window } from "vscode";
-import { formatAddress, parseAddress } from "../../src/core/address";
+import { type Address, formatAddress, parseAddress } from "../../src/core/address";
 import type { Observer } from "../../src/observer/observer";
 import { createPlainObserver } from "../../src/observer/plain-host";
-import { goToAnything } from "../../src/vscode/commands/go-to-picker";
+import { type GoToHost, goToAnything } from "../../src/vscode/commands/go-to-picker";
+import type { Favorite } from "../../src/vscode/favorites/favorites";
 import { eventually } from "../support/eventually";
 import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
 
@@ -28,12 +29,13 @@ describe("Go to…, if the servers answer after the first names are listed", () 
       profiles: [{ name: "dev", connections: [{ system: "redis", url: server.url }] }],
     });
     observer.knownNames.isEnabled = true;
-    await observer.find(parseAddress(`${DATABASE}/ride-7`), new AbortController().signal);
+    await observer.find(parseAddress(`${DATABASE}/ride-7`) ?? assert.fail(), new AbortController().signal);
     // Only this name is known, also if the picker searches again.
     observer.knownNames.isEnabled = false;
-    window.createQuickPick = () => {
-      picker = createQuickPick();
-      return picker;
+    window.createQuickPick = <T extends QuickPickItem>() => {
+      const created = createQuickPick<T>();
+      picker = created;
+      return created;
     };
   });
 
@@ -45,16 +47,16 @@ describe("Go to…, if the servers answer after the first names are listed", () 
 
   after(() => server?.stop());
 
-  const isActive = (name) => eventually(() => assert.equal(picker.activeItems[0]?.label, name));
+  const isActive = (name: string) => eventually(async () => assert.equal(picker.activeItems[0]?.label, name));
 
   /** Types “ride”, and holds the server's answers back. `enter` passes them on together, and returns what Enter opens. */
-  async function typeRide(favorites = []) {
-    const released = Promise.withResolvers();
+  async function typeRide(favorites: readonly Favorite[] = []) {
+    const released = Promise.withResolvers<void>();
     const held = new Set();
-    for (const method of ["find", "suggest"]) {
-      const ask = observer[method].bind(observer);
-      observer[method] = async (...args) => {
-        const answer = await ask(...args);
+    for (const method of ["find", "suggest"] as const) {
+      const ask = observer[method];
+      observer[method] = async (...args: unknown[]) => {
+        const answer = await Reflect.apply(ask, observer, args);
         held.add(method);
         await released.promise;
         return answer;
@@ -64,19 +66,19 @@ describe("Go to…, if the servers answer after the first names are listed", () 
     const host = {
       services: { observer, profiles: observer.profiles, consent: { isAllowed: () => true } },
       listFavorites: () => favorites,
-      async openFavorite({ label }) {
+      async openFavorite({ label }: Favorite) {
         opened = label;
       },
-      async openLink({ address }) {
+      async openLink({ address }: { address: Address }) {
         opened = formatAddress(address);
       },
     };
-    const ended = goToAnything(host, "dev", "ride");
-    await eventually(() => assert.equal(held.size, 2));
+    const ended = goToAnything(host as unknown as GoToHost, "dev", "ride");
+    await eventually(async () => assert.equal(held.size, 2));
     await isActive("ride-7");
     return async function enter() {
       released.resolve();
-      await eventually(() => assert.equal(picker.busy, false));
+      await eventually(async () => assert.equal(picker.busy, false));
       await commands.executeCommand("workbench.action.acceptSelectedQuickOpenItem");
       await ended;
       return opened;
@@ -89,7 +91,7 @@ describe("Go to…, if the servers answer after the first names are listed", () 
   });
 
   it("opens the favorite that the user has moved to", async () => {
-    const enter = await typeRide([{ label: "ride to work", address: `${DATABASE}/ride-7` }]);
+    const enter = await typeRide([{ label: "ride to work", icon: "key", address: `${DATABASE}/ride-7` }]);
     await commands.executeCommand("workbench.action.quickOpenSelectNext");
     await isActive("$(star-full) ride to work");
     assert.equal(await enter(), "ride to work");

@@ -10,8 +10,11 @@ import { goTo } from "../../src/vscode/command-kit/go-to";
 import { Badges } from "../../src/vscode/tree/badges";
 import { ClusterTree } from "../../src/vscode/tree/cluster-tree";
 import type { Row } from "../../src/vscode/tree/rows";
+import type { Sidebar } from "../../src/vscode/tree/sidebar";
 import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
 import { setProfiles, useProfile } from "./profiles";
+
+const toAddress = (key: string) => parseAddress(`cluster://dev/redis/0/${key}`) ?? assert.fail();
 
 // A window loses a row only by chance, so these tests make VS Code's calls themselves.
 describe("revealing a row", () => {
@@ -37,10 +40,10 @@ describe("revealing a row", () => {
     observer = createPlainObserver({ profiles: [profile] });
     const memento = { get: () => undefined, async update() {} };
     tree = new ClusterTree(observer, observer.profiles, new Map(), new Badges(systemClock), memento);
-    [database] = await tree.getChildren(tree.roots()[0]);
+    [database = assert.fail()] = await tree.getChildren(tree.roots()[0] ?? assert.fail());
     await tree.getChildren(database);
     repainted = [];
-    tree.onDidChange((rows) => repainted.push(...[rows].flat()));
+    tree.onDidChange((rows) => repainted.push(...[rows ?? []].flat()));
   });
 
   afterEach(async () => {
@@ -68,7 +71,7 @@ describe("revealing a row", () => {
     await tree.withoutRepaint(async () => {
       await tree.branch(database).loadMore();
       repainted.length = 0;
-      await tree.locate(parseAddress("cluster://dev/redis/0/key1699"), new AbortController().signal);
+      await tree.locate(toAddress("key1699"), new AbortController().signal);
       during = repainted.includes(database);
     });
     assert.equal(during, true);
@@ -80,7 +83,7 @@ describe("revealing a row", () => {
       view: { visible: true },
       reveal: () => Promise.reject(new Error("Data tree node not found")),
     };
-    await goTo(sidebar, parseAddress("cluster://dev/redis/0/key1007"));
-    assert.match(window.activeTextEditor.document.uri.path, /key1007/);
+    await goTo(sidebar as unknown as Sidebar, toAddress("key1007"));
+    assert.match(window.activeTextEditor?.document.uri.path ?? "", /key1007/);
   });
 });
