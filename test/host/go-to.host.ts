@@ -1,22 +1,26 @@
 // @needs own:redis @gate
 
 import assert from "node:assert/strict";
-import { commands, type QuickPick, type QuickPickItem, window } from "vscode";
+import { mock } from "node:test";
+import { commands } from "vscode";
 import { type Address, formatAddress, parseAddress } from "../../src/core/address";
+import { Failure } from "../../src/core/failure";
+import { text } from "../../src/core/text";
 import type { Observer } from "../../src/observer/observer";
 import { createPlainObserver } from "../../src/observer/plain-host";
 import { type GoToHost, goToAnything } from "../../src/vscode/commands/go-to-picker";
 import type { Favorite } from "../../src/vscode/favorites/favorites";
 import { eventually } from "../support/eventually";
 import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
+import { acceptPick, watchPickers } from "./pickers";
 
 const DATABASE = "cluster://dev/redis/0";
+const FAVORITE: Favorite = { label: "ride to work", icon: "key", address: `${DATABASE}/ride-7` };
 
 describe("Go to…, if the servers answer after the first names are listed", () => {
-  const { createQuickPick } = window;
   let server: OwnServer;
   let observer: Observer;
-  let picker: QuickPick<QuickPickItem>;
+  let picker: ReturnType<typeof watchPickers>;
 
   before(async () => {
     server = await ownServer();
@@ -32,24 +36,20 @@ describe("Go to…, if the servers answer after the first names are listed", () 
     await observer.find(parseAddress(`${DATABASE}/ride-7`) ?? assert.fail(), new AbortController().signal);
     // Only this name is known, also if the picker searches again.
     observer.knownNames.isEnabled = false;
-    window.createQuickPick = <T extends QuickPickItem>() => {
-      const created = createQuickPick<T>();
-      picker = created;
-      return created;
-    };
+    picker = watchPickers();
   });
 
   afterEach(async () => {
-    window.createQuickPick = createQuickPick;
-    picker?.hide();
+    picker()?.hide();
+    mock.restoreAll();
     await observer.dispose();
   });
 
   after(() => server?.stop());
 
-  const isActive = (name: string) => eventually(async () => assert.equal(picker.activeItems[0]?.label, name));
+  const isActive = (name: string) => eventually(async () => assert.equal(picker()?.activeItems[0]?.label, name));
 
-  /** Types “ride”, and holds the server's answers back. `enter` passes them on together, and returns what Enter opens. */
+  /** Types “ride”, and holds the server's answers back. */
   async function typeRide(favorites: readonly Favorite[] = []) {
     const released = Promise.withResolvers<void>();
     const held = new Set();
@@ -76,24 +76,47 @@ describe("Go to…, if the servers answer after the first names are listed", () 
     const ended = goToAnything(host as unknown as GoToHost, "dev", "ride");
     await eventually(async () => assert.equal(held.size, 2));
     await isActive("ride-7");
-    return async function enter() {
-      released.resolve();
-      await eventually(async () => assert.equal(picker.busy, false));
-      await commands.executeCommand("workbench.action.acceptSelectedQuickOpenItem");
-      await ended;
-      return opened;
+    return {
+      /** Passes the answers on together, or fails them. */
+      async answer(failure?: Failure) {
+        if (failure) released.reject(failure);
+        else released.resolve();
+        await eventually(async () => assert.equal(picker()?.busy, false));
+      },
+      opened: () => ended.then(() => opened),
     };
   }
 
   it("opens the whole name, and not the longer one that was first in the list", async () => {
-    const enter = await typeRide();
-    assert.equal(await enter(), `${DATABASE}/ride`);
+    const { answer, opened } = await typeRide();
+    await answer();
+    await acceptPick();
+    assert.equal(await opened(), `${DATABASE}/ride`);
+  });
+
+  it("opens the whole name after an Enter that came before the answers", async () => {
+    const { answer, opened } = await typeRide();
+    await acceptPick();
+    await answer();
+    assert.equal(await opened(), `${DATABASE}/ride`);
+  });
+
+  it("shows the failure instead of opening a longer name, if an Enter waits for a server that fails", async () => {
+    const { answer, opened } = await typeRide([FAVORITE]);
+    await acceptPick();
+    await answer(new Failure({ code: "timeout", what: text("Redis did not respond.") }));
+    assert.equal(picker()?.items.at(-1)?.description, "Redis did not respond.");
+    await commands.executeCommand("workbench.action.quickOpenSelectNext");
+    await acceptPick();
+    assert.equal(await opened(), "ride to work");
   });
 
   it("opens the favorite that the user has moved to", async () => {
-    const enter = await typeRide([{ label: "ride to work", icon: "key", address: `${DATABASE}/ride-7` }]);
+    const { answer, opened } = await typeRide([FAVORITE]);
     await commands.executeCommand("workbench.action.quickOpenSelectNext");
     await isActive("$(star-full) ride to work");
-    assert.equal(await enter(), "ride to work");
+    await answer();
+    await acceptPick();
+    assert.equal(await opened(), "ride to work");
   });
 });

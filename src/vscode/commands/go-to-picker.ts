@@ -109,7 +109,8 @@ class GoToPicker {
       });
       box.onDidAccept(() => {
         if (this.chosen || this.isSettled) take(this.chosen ?? box.items[0]);
-        else this.onSettled = () => take(box.items[0]);
+        // A server that did not respond may have the whole name, so the list stays open and says why.
+        else this.onSettled = () => (this.hasWholeName || !this.notes.length) && take(box.items[0]);
       });
       box.onDidTriggerButton(() => end(box.value));
       box.onDidChangeValue(() => this.search());
@@ -128,8 +129,12 @@ class GoToPicker {
     return this.box.value.trim();
   }
 
+  private get hasWholeName(): boolean {
+    return this.box.items[0]?.name === this.typed;
+  }
+
   private get isSettled(): boolean {
-    return !this.box.busy || this.box.items[0]?.name === this.typed;
+    return !this.box.busy || this.hasWholeName;
   }
 
   private search(): void {

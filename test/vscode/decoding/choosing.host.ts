@@ -1,62 +1,48 @@
 // @needs redis kafka hdfs @core
 
 import assert from "node:assert/strict";
-import { commands, type QuickPick, type QuickPickItem, Uri, window, workspace } from "vscode";
+import { mock } from "node:test";
+import { Uri, workspace } from "vscode";
 import { createObserver } from "../../../src/observer/observer";
 import { chooseFormat } from "../../../src/vscode/decoding/choose-format";
 import { rememberFormat } from "../../../src/vscode/decoding/remember-format";
 import { WorkspaceSchemas } from "../../../src/vscode/decoding/workspace-schemas";
 import { readSources } from "../../../src/vscode/profiles/profile-settings";
+import { acceptPick, watchPickers } from "../../host/pickers";
 import { localProfile, setProfiles } from "../../host/profiles";
 import { testHost } from "../../observer/test-host";
 import { eventually } from "../../workbench/eventually";
 
 describe("choosing a format", () => {
-  const restore: (() => void)[] = [];
-  let picker: QuickPick<QuickPickItem> | undefined;
-
-  /** Puts something else in the place of a member of the API, until the test ends. */
-  function replace<T extends object>(target: T, name: keyof T, descriptor: PropertyDescriptor): void {
-    const before = Object.getOwnPropertyDescriptor(target, name);
-    Object.defineProperty(target, name, { configurable: true, ...descriptor });
-    restore.push(() => before && Object.defineProperty(target, name, before));
-  }
+  let picker: ReturnType<typeof watchPickers>;
 
   beforeEach(() => {
-    const { createQuickPick } = window;
-    replace(window, "createQuickPick", {
-      value: () => {
-        picker = createQuickPick();
-        return picker;
-      },
-    });
+    picker = watchPickers();
   });
-  afterEach(() => {
-    for (const undo of restore.splice(0)) undo();
-  });
+  afterEach(() => mock.restoreAll());
 
   const labels = (accept: (labels: readonly string[]) => boolean) =>
-    eventually("the list", async () => picker?.items.map(({ label }) => label) ?? [], accept);
+    eventually("the list", async () => picker()?.items.map(({ label }) => label) ?? [], accept);
 
   it("keeps what was typed when the schemas of the workspace are found later", async () => {
     let found = (_files: Uri[]) => {};
     const files = new Promise<Uri[]>((resolve) => {
       found = resolve;
     });
-    replace(workspace, "findFiles", { value: () => files });
+    mock.method(workspace, "findFiles", () => files);
     const schemas = new WorkspaceSchemas(() => []);
     const chosen = chooseFormat(schemas);
-    if (picker) picker.value = "gzip > msgpack";
+    (picker() ?? assert.fail("No picker is open.")).value = "gzip > msgpack";
     await labels((all) => all.at(-1) === "gzip > msgpack");
     found([Uri.file("/shop/order.avsc")]);
     assert.equal((await labels((all) => all.some((label) => label.endsWith("order.avsc")))).at(-1), "gzip > msgpack");
-    await commands.executeCommand("workbench.action.acceptSelectedQuickOpenItem");
+    await acceptPick();
     assert.equal(await chosen, "gzip > msgpack");
     schemas.dispose();
   });
 
   it("is remembered where it counts: without a trusted workspace, before the other rules of the profile", async () => {
-    replace(workspace, "isTrusted", { get: () => false });
+    mock.getter(workspace, "isTrusted", () => false);
     await setProfiles([{ ...localProfile(), decode: { "choosing:?": "text" } }]);
     const { profiles } = createObserver(testHost({ sources: readSources }));
     try {
@@ -64,7 +50,7 @@ describe("choosing a format", () => {
       assert.ok(profile);
       const remembered = rememberFormat(profile, "choosing:1", "msgpack");
       await labels((all) => all.length > 0);
-      await commands.executeCommand("workbench.action.acceptSelectedQuickOpenItem");
+      await acceptPick();
       assert.equal(await remembered, true);
       await eventually(
         "the rule",
