@@ -105,6 +105,7 @@ export class AppliedEdit {
     const isUntouched = (name: string) =>
       !contested.has(name) &&
       !this.hasShifted(name) &&
+      !this.isOutdatedWithoutExpiry(name) &&
       isSameItem(getItem(first, name), this.items.get(name)?.after ?? {});
     const untouched = [...this.items.keys()].filter(isUntouched);
     const isJoint = this.chosen.unit === "pair" || this.chosen.unit === "move";
@@ -167,6 +168,12 @@ export class AppliedEdit {
   private hasShifted(name: string): boolean {
     const isList = this.items.get(name)?.before[ELEMENTS] !== undefined;
     return isList && this.chosen.unit === "parts" && this.attempt.contested.has(name);
+  }
+
+  /** Once its expiry is removed, a key is recognized by its copied value. One that changed after the copy is left alone. */
+  private isOutdatedWithoutExpiry(name: string): boolean {
+    const isRemoved = this.chosen.parts?.includes("expiry") && this.items.get(name)?.after.expiry === "null";
+    return Boolean(isRemoved) && this.attempt.contested.has(name);
   }
 
   private findProblem(name: string, owed: Change, change: Change, isFaulty: boolean): string | undefined {

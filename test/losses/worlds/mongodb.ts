@@ -53,7 +53,11 @@ export async function startMongodbWorld(): Promise<World> {
         .collection<Stored>("ranks")
         .insertMany(Array.from({ length: RANKS }, (_, _id) => ({ _id, position: _id })));
     },
-    change: (random) => changeDocuments(random, main),
+    async change(random) {
+      // A restore creates a collection with the validator that it had when it was saved.
+      await setValidator({});
+      await changeDocuments(random, main);
+    },
     async writeBusy(random, activity) {
       for (const name of activity === "beside" ? [BUSY] : [BUSY, "orders"]) {
         // These IDs are sorted between the untouched ones.
