@@ -66,10 +66,11 @@ export async function askForPlaces(
     if (outcome.status === "rejected" && !hasCode(outcome.reason, "notFound")) throw outcome.reason;
 }
 
-/** The whole name first, then those that begin with the text, and among them the shorter ones. */
+/** The whole name first, then that name in a database or directory, then those that begin with it; shorter ones first. */
 export function orderPlaces<T extends Pick<FoundPlace, "label">>(places: readonly T[], typed: string): readonly T[] {
   const lower = typed.toLowerCase();
-  const rank = ({ label }: T) => (label === typed ? 0 : label.toLowerCase().startsWith(lower) ? 1 : 2);
+  const rank = ({ label }: T) =>
+    [label === typed, label.endsWith(`/${typed}`), label.toLowerCase().startsWith(lower), true].indexOf(true);
   return typed
     ? places.toSorted((one, other) => rank(one) - rank(other) || one.label.length - other.label.length)
     : places;

@@ -35,6 +35,8 @@ interface Item extends QuickPickItem {
 
 /** Servers are asked after this long without a keystroke. */
 const TYPING_PAUSE_MS = 150;
+/** A row that has been first for this long has been seen, so Enter means it. */
+const SEEN_MS = 1_000;
 const MAX_LISTED = 200;
 
 /** Only the servers of one profile are asked, and those of production only if the user is in it, or has chosen it. */
@@ -76,6 +78,7 @@ class GoToPicker {
   private notes: Item[] = [];
   /** The item that the user has moved to. `activeItems` can still have one that was merely first in an earlier list. */
   private chosen: Item | undefined;
+  private firstShownAt = 0;
   /** Set while an Enter waits for the servers, since a longer name that is already listed may not be meant. */
   private onSettled: (() => void) | undefined;
 
@@ -108,7 +111,8 @@ class GoToPicker {
         this.chosen = active === box.items[0] ? undefined : active;
       });
       box.onDidAccept(() => {
-        if (this.chosen || this.isSettled) take(this.chosen ?? box.items[0]);
+        const isSeen = box.items[0]?.open && performance.now() - this.firstShownAt >= SEEN_MS;
+        if (this.chosen || isSeen || this.isSettled) take(this.chosen ?? box.items[0]);
         // A server that did not respond may have the whole name, so the list stays open and says why.
         else this.onSettled = () => (this.hasWholeName || !this.notes.length) && take(box.items[0]);
       });
@@ -143,6 +147,7 @@ class GoToPicker {
     this.asking = new AbortController();
     this.onSettled = undefined;
     this.chosen = undefined;
+    this.firstShownAt = performance.now();
     this.favorites = this.listFavorites();
     this.found = new Map();
     this.notes = [];
@@ -236,6 +241,7 @@ class GoToPicker {
           },
         ]
       : [];
+    if (items[0] !== box.items[0]) this.firstShownAt = performance.now();
     box.items = [...items, ...nothing, ...this.notes];
     // An answer that comes late must not move the user's choice.
     if (chosen && items.includes(chosen)) box.activeItems = [chosen];

@@ -41,13 +41,18 @@ function toPlaceLink(given: Address, query: string | undefined): Link {
   return { address, wanted, summary: [formatAddress(address), wanted].filter(Boolean).join("\n") };
 }
 
-/** Whether a text begins like a link of any editor. */
-export const looksLikeLink = (typed: string): boolean => /^<?[a-z][\w+.-]*:\/\/[\w-]+\.cluster-observer\//i.test(typed);
+/** What code, a shell or a chat puts around an address. */
+const OPENING = /^["'`“‘<]/;
+const ENCLOSED = /^(?:"(.*)"|'(.*)'|`(.*)`|“(.*)”|‘(.*)’|<(.*)>)$/s;
 
-/** An address, or a link of any editor, also with the brackets that a chat puts around it. */
+/** Whether a text begins like a link of any editor. */
+export const looksLikeLink = (typed: string): boolean =>
+  /^[a-z][\w+.-]*:\/\/[\w-]+\.cluster-observer\//i.test(typed.replace(OPENING, ""));
+
+/** An address, or a link of any editor, also in quotes or brackets. */
 export function parseTypedLink(pasted: string): Link | undefined {
-  const typed = pasted.replace(/^<(.*)>$/s, "$1");
+  const typed = pasted.replace(ENCLOSED, "$1$2$3$4$5$6");
   const address = parseAddress(typed);
   if (address) return toPlaceLink(address, address.part);
-  return looksLikeLink(typed) && !typed.startsWith("<") ? parseLink(Uri.parse(typed)) : undefined;
+  return looksLikeLink(typed) && !OPENING.test(typed) ? parseLink(Uri.parse(typed)) : undefined;
 }

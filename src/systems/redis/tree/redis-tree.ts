@@ -42,6 +42,7 @@ import { isMemoryEstimate } from "../values/memory";
 import { TYPES } from "../values/types";
 import { databaseNode, findDatabase, listDatabases } from "./databases";
 import { keyNode, longNamesNode, longNamesText } from "./keys";
+import { findInOtherDatabases } from "./other-databases";
 import { shardSource } from "./shard-source";
 import { groupsFact } from "./stream-groups";
 
@@ -167,8 +168,13 @@ export class RedisTree {
 
   async suggest(way: string, typed: string, signal: AbortSignal): Promise<readonly Suggestion[]> {
     const { db, name } = splitTyped(typed);
-    const found = await this.names(db ?? this.opened.home).suggest(way, name, signal);
-    return db === undefined ? found : found.map(({ label, address }) => ({ label: `${db}/${label}`, address }));
+    const [found, others] = await Promise.all([
+      this.names(db ?? this.opened.home).suggest(way, name, signal),
+      db === undefined && name ? findInOtherDatabases(this, Buffer.from(name), signal) : [],
+    ]);
+    if (db !== undefined) return found.map(({ label, address }) => ({ label: `${db}/${label}`, address }));
+    const whole = others.map((other) => ({ label: `${other}/${name}`, address: child(this.root, `${other}`, name) }));
+    return [...whole, ...found];
   }
 
   /** Discards the cached names of one database or of all. */
