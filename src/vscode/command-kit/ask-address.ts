@@ -3,7 +3,7 @@ import { l10n, type QuickPickItem, ThemeIcon, window } from "vscode";
 import type { Address } from "../../core/address";
 import type { GoTo, Suggestion } from "../../core/contract/system";
 import { addFilterChoice, type BoxChoice } from "../../observer/names/filter-choice";
-import { type NameChoice, orderChoices } from "../../observer/names/name-choices";
+import { type NameChoice, orderChoices, type Purpose } from "../../observer/names/name-choices";
 import type { Observer } from "../../observer/observer";
 import { escapeMarkup } from "../escape-markup";
 import { keepOrder } from "../keep-order";
@@ -17,7 +17,7 @@ interface PlaceItem extends QuickPickItem {
 }
 
 interface AddressQuestion extends GoTo {
-  readonly mayBeNew?: boolean;
+  readonly purpose?: Purpose;
   readonly filter?: (typed: string) => Promise<void>;
   /** Asks the same in another connection. The box has a button for it, and resolves with its answer. */
   readonly askElsewhere?: (typed: string) => Promise<Address | undefined>;
@@ -34,7 +34,7 @@ function markChoice(choice: BoxChoice): string | undefined {
 
 /**
  * Asks for a name below a connection and suggests existing ones. If nothing matches, the box stays open with what was
- * typed. Resolves with the address of something that exists or `mayBeNew`, or with undefined when the user cancels
+ * typed. Resolves with the address of something that exists or will be created, or with undefined when the user cancels
  * or chooses the `filter`.
  */
 export function askAddress(
@@ -61,14 +61,14 @@ export function askAddress(
   const lookUp = async (choice: NameChoice | undefined, signal: AbortSignal): Promise<NameChoice | undefined> => {
     if (!choice || choice.state === "invalid") return choice;
     const exists = choice.address.path.length === 0 || (await observer.find(choice.address, signal));
-    return { ...choice, state: exists ? "exists" : way.mayBeNew ? "new" : "missing" };
+    return { ...choice, state: exists ? "exists" : way.purpose === "create" ? "new" : "missing" };
   };
   // Suggestions are optional: a failing server is reported when the user accepts a name.
   const suggest = (signal: AbortSignal) => observer.suggest(top, way.id, box.value, signal).catch(() => []);
   const mayFilter = (typed: NameChoice | undefined): boolean =>
     Boolean(way.filter && typed && way.canFilter?.(typed.label));
   const listChoices = (typed: NameChoice | undefined, suggestions: readonly Suggestion[]): readonly BoxChoice[] => {
-    const choices = orderChoices(typed, suggestions);
+    const choices = orderChoices(typed, suggestions, way.purpose);
     return mayFilter(typed) ? addFilterChoice(typed, choices) : choices;
   };
   const showChoices = (choices: readonly BoxChoice[]): void => {
@@ -111,7 +111,7 @@ export function askAddress(
   };
   /** Asks the server again, since suggestions may come from a cache, and a missing name may exist by now. */
   const verify = async (choice: NameChoice | undefined, signal: AbortSignal) =>
-    way.mayBeNew ? choice : lookUp(choice, signal);
+    way.purpose === "create" ? choice : lookUp(choice, signal);
 
   return new Promise((resolve, reject) => {
     const accept = async (): Promise<void> => {

@@ -94,6 +94,7 @@ async function askTarget(system: System, { observer, profiles }: Services, edit:
   if (!connection || !goTo) return connection ? [connection] : [];
   const way = {
     ...goTo,
+    purpose: "edit" as const,
     parse: (typed: string) =>
       parseAddress(typed) ?? goTo.parse(typed, connection, observer.connection(connection)?.values),
   };

@@ -41,7 +41,7 @@ export async function askTarget(
   const parse = (typed: string) => checkTarget(goTo.parse(typed, top, values), depth, placeholder);
   return askAddress(
     observer,
-    { ...goTo, help, placeholder, parse, mayBeNew: accepts === "anyName" },
+    { ...goTo, help, placeholder, parse, purpose: accepts === "anyName" ? "create" : "edit" },
     top,
     title,
     format(like.path),
