@@ -1,14 +1,16 @@
 import { isFailure } from "../../../core/failure";
+import type { Opened } from "../client/connect";
 import { ifRefused } from "../client/refusals";
 import { readDatabases, unlessRefused } from "../keys/databases";
-import type { RedisTree } from "./redis-tree";
+import type { KeySummaries } from "../keys/summaries";
+import type { Reads } from "../replicas/reads";
 
 /** Each database takes a connection of its own. */
 const MAX_DATABASES = 50;
 
 /** The databases besides the default one that are known to have a key. None of them is scanned. */
 export async function findInOtherDatabases(
-  { opened, reads, summaries }: Pick<RedisTree, "opened" | "reads" | "summaries">,
+  { opened, reads, summaries }: { readonly opened: Opened; readonly reads: Reads; readonly summaries: KeySummaries },
   key: Buffer,
   signal: AbortSignal,
 ): Promise<readonly number[]> {
