@@ -69,8 +69,12 @@ export async function askForPlaces(
 /** The whole name first, then that name in a database or directory, then those that begin with it; shorter ones first. */
 export function orderPlaces<T extends Pick<FoundPlace, "label">>(places: readonly T[], typed: string): readonly T[] {
   const lower = typed.toLowerCase();
-  const rank = ({ label }: T) =>
-    [label === typed, label.endsWith(`/${typed}`), label.toLowerCase().startsWith(lower), true].indexOf(true);
+  const ending = `/${typed}`;
+  const rank = ({ label }: T) => {
+    if (label === typed) return 0;
+    if (label.endsWith(ending)) return 1;
+    return label.toLowerCase().startsWith(lower) ? 2 : 3;
+  };
   return typed
     ? places.toSorted((one, other) => rank(one) - rank(other) || one.label.length - other.label.length)
     : places;

@@ -147,7 +147,6 @@ class GoToPicker {
     this.asking = new AbortController();
     this.onSettled = undefined;
     this.chosen = undefined;
-    this.firstShownAt = performance.now();
     this.favorites = this.listFavorites();
     this.found = new Map();
     this.notes = [];
